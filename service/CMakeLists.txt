@@ -1,5 +1,5 @@
 # The generic half: the HTTP front and the Connect layer. It knows no API.
-file(GLOB sources CONFIGURE_DEPENDS http/*.cc rpc/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS http/*.cc rpc/*.cc)
 writ_library(writ_connect ${sources})
 target_link_libraries(writ_connect
   PUBLIC writ_schema OpenSSL::SSL Threads::Threads

@@ -1,8 +1,8 @@
 #include "events/log/log_events.h"
 
-#include "events/log/continuity.h"
-#include "events/log/erasure.h"
-#include "events/log/past.h"
+#include "events/log/integrity/continuity.h"
+#include "events/log/integrity/erasure.h"
+#include "events/log/read/past.h"
 
 namespace writ {
 namespace {

@@ -3,7 +3,7 @@
 #include <map>
 #include <string>
 
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "events/log/stream_kind.h"
 #include "events/proof/checkpoint_signer.h"
 

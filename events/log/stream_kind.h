@@ -16,7 +16,7 @@
 
 namespace writ {
 
-struct EventInHistory;  // events/log/history.h
+struct EventInHistory;  // events/log/read/history.h
 namespace audit::v1 {
 class Change;  // writ/audit/v1/audit.pb.h
 }
@@ -148,7 +148,7 @@ struct KindHistory {
 };
 
 /// A kind of streams, such as settings. It holds everything the log needs to know about them;
-/// nothing else reads their payloads. tools/client/kinds.h lists the kinds.
+/// nothing else reads their payloads. service/app/kinds.h lists the kinds.
 struct StreamKind {
   std::string name;  ///< Named by the commands it decides.
   /// Its streams: those that begin so, or the one of this name if it does not end in a slash. "":

@@ -4,7 +4,7 @@
 #include <chrono>
 
 #include "events/database/array_literal.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/replay/index_rows.h"
 #include "projections/replay/table_build.h"
 #include "projections/resources/table.h"

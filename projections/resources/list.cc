@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "events/database/first_bytes.h"
-#include "events/log/erasure.h"
-#include "events/log/history.h"
+#include "events/log/integrity/erasure.h"
+#include "events/log/read/history.h"
 #include "events/log/log_events.h"
 #include "projections/resources/sort_key.h"
 #include "projections/resources/table.h"

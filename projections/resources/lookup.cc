@@ -4,7 +4,7 @@
 
 #include "events/database/array_literal.h"
 #include "events/database/first_bytes.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/resources/type_indexes.h"
 
 namespace writ {

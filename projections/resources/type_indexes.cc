@@ -7,7 +7,7 @@
 #include "events/sha256.h"
 #include "projections/resources/life_index.h"
 #include "projections/resources/table.h"
-#include "schema/resources/declaration.h"
+#include "schema/resources/definition/declaration.h"
 #include "schema/text/quote.h"
 
 namespace writ {

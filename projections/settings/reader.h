@@ -7,7 +7,7 @@
 
 #include "events/database/connection_pool.h"
 #include "events/database/shared_queries.h"
-#include "events/log/state_reader.h"
+#include "events/log/cache/state_reader.h"
 #include "events/types.h"
 #include "projections/settings/parsed_rows.h"
 

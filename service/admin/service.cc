@@ -11,13 +11,13 @@
 
 #include "events/database/connection.h"
 #include "events/errors.h"
-#include "events/log/erasure.h"
-#include "events/log/history.h"
+#include "events/log/integrity/erasure.h"
+#include "events/log/read/history.h"
 #include "projections/replay/changed_paths_check.h"
 #include "projections/replay/export.h"
 #include "projections/replay/rebuild.h"
 #include "projections/replay/verify.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 #include "writ/admin/v1/admin.pb.h"
 
 namespace writ {

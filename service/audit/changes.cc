@@ -4,7 +4,7 @@
 #include <charconv>
 #include <chrono>
 
-#include "events/log/past.h"
+#include "events/log/read/past.h"
 #include "events/proof/envelope_reader.h"
 #include "events/sha256.h"
 #include "projections/resources/history.h"
@@ -17,8 +17,8 @@
 #include "service/audit/subject.h"
 #include "service/rpc/error.h"
 #include "service/rpc/memory_reservation.h"
-#include "service/settings/proto_time.h"
-#include "service/settings/requests.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 
 namespace writ {
 namespace {

@@ -15,7 +15,7 @@
 #include "service/audit/changes.h"
 #include "service/audit/service.h"
 #include "service/rpc/error.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

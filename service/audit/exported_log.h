@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "events/event.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "events/log/stream_kind.h"
 #include "projections/replay/export_lines.h"
 #include "schema/settings/scope.h"

@@ -2,7 +2,7 @@
 
 #include <limits>
 
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
 #include "projections/settings/history.h"
 #include "service/audit/changes.h"

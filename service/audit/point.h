@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "schema/settings/merge.h"
 #include "schema/settings/scope.h"
 #include "service/rpc/caller.h"

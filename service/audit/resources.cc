@@ -4,8 +4,8 @@
 #include "service/audit/point.h"
 #include "service/audit/service.h"
 #include "service/audit/subject.h"
-#include "service/settings/proto_time.h"
-#include "service/settings/requests.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "writ/settings/v1/errors.pb.h"
 
 namespace writ {

@@ -7,8 +7,8 @@
 #include "service/audit/point.h"
 #include "service/audit/subject.h"
 #include "service/identity/method_access.h"
-#include "service/settings/proto_time.h"
-#include "service/settings/requests.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 
 namespace writ {
 namespace {

@@ -1,10 +1,10 @@
 #pragma once
 
 #include "events/database/connection_pool.h"
-#include "events/log/follower.h"
-#include "events/log/sequencer.h"
+#include "events/log/read/follower.h"
+#include "events/log/write/sequencer.h"
 #include "projections/changes/changed_paths.h"
-#include "service/resources/service.h"
+#include "service/resources/write/service.h"
 #include "service/rpc/context.h"
 #include "service/rpc/router.h"
 #include "writ/audit/v1/audit.pb.h"

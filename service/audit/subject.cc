@@ -7,9 +7,9 @@
 #include "projections/resources/type_indexes.h"
 #include "schema/json/parsed_size.h"
 #include "schema/json/pointer.h"
-#include "schema/resources/declaration.h"
+#include "schema/resources/definition/declaration.h"
 #include "schema/text/near_miss.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 
 namespace writ {
 namespace {

@@ -2,11 +2,11 @@
 
 #include <string>
 
-#include "service/http/answer_writer.h"
-#include "service/http/connection_state.h"
-#include "service/http/environment.h"
-#include "service/http/request_reader.h"
-#include "service/http/socket.h"
+#include "service/http/http1/answer_writer.h"
+#include "service/http/net/connection_state.h"
+#include "service/http/net/environment.h"
+#include "service/http/http1/request_reader.h"
+#include "service/http/net/socket.h"
 
 namespace writ {
 

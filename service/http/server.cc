@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "service/http/connection.h"
-#include "service/http/threads.h"
+#include "service/http/net/threads.h"
 
 namespace writ {
 namespace {

@@ -9,10 +9,10 @@
 #include <string_view>
 #include <vector>
 
-#include "service/http/certificate.h"
-#include "service/http/limits.h"
-#include "service/http/listen_address.h"
-#include "service/http/message.h"
+#include "service/http/tls/certificate.h"
+#include "service/http/admission/limits.h"
+#include "service/http/net/listen_address.h"
+#include "service/http/message/message.h"
 
 namespace writ {
 

@@ -11,7 +11,7 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/identity/address_range.h"
 #include "service/identity/token_file.h"
 #include "service/rpc/caller.h"

@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/rpc/caller.h"
 #include "service/rpc/context.h"
 

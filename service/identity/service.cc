@@ -1,6 +1,6 @@
 #include "service/identity/service.h"
 
-#include "service/settings/proto_time.h"
+#include "service/api/proto_time.h"
 #include "writ/identity/v1/identity.pb.h"
 
 namespace writ {

@@ -15,7 +15,7 @@
 #include "events/sha256.h"
 #include "schema/json/protojson.h"
 #include "schema/text/base64.h"
-#include "service/settings/proto_time.h"
+#include "service/api/proto_time.h"
 #include "writ/identity/v1/tokens.pb.h"
 
 namespace writ {

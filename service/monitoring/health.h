@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "service/monitoring/probe.h"
 #include "service/rpc/router.h"
 

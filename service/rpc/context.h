@@ -9,7 +9,7 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/rpc/caller.h"
 
 namespace writ {

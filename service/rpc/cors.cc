@@ -4,7 +4,7 @@
 #include <charconv>
 #include <cstdint>
 
-#include "service/http/listen_address.h"
+#include "service/http/net/listen_address.h"
 #include "service/rpc/error.h"
 
 namespace writ {

@@ -7,8 +7,8 @@
 #include <set>
 #include <stdexcept>
 
-#include "service/http/percent.h"
-#include "service/http/stream_broken.h"
+#include "service/http/message/percent.h"
+#include "service/http/message/stream_broken.h"
 #include "service/rpc/call.h"
 #include "service/rpc/cors.h"
 #include "service/rpc/error_answer.h"

@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/limits.h"
-#include "service/http/listen_address.h"
-#include "service/http/message.h"
+#include "service/http/admission/limits.h"
+#include "service/http/net/listen_address.h"
+#include "service/http/message/message.h"
 #include "service/rpc/caller.h"
 #include "service/rpc/context.h"
 #include "service/rpc/error.h"

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/compression.h"
 #include "service/rpc/error_answer.h"
 #include "service/rpc/frame.h"

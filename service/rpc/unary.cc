@@ -7,9 +7,9 @@
 #include <optional>
 
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
-#include "service/http/percent.h"
-#include "service/http/stream_broken.h"
+#include "service/http/message/gzip.h"
+#include "service/http/message/percent.h"
+#include "service/http/message/stream_broken.h"
 #include "service/rpc/compression.h"
 #include "service/rpc/error_answer.h"
 #include "service/rpc/message_bytes.h"

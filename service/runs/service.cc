@@ -6,7 +6,7 @@
 #include "projections/settings/table.h"
 #include "schema/runs/apply.h"
 #include "service/audit/point.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

@@ -4,7 +4,7 @@
 #include <map>
 #include <stdexcept>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/settings/history.h"
 #include "projections/settings/scope_list.h"
 #include "projections/settings/table.h"
@@ -12,7 +12,7 @@
 #include "schema/settings/setting.h"
 #include "schema/text/quote.h"
 #include "service/rpc/error.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

@@ -16,7 +16,7 @@
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
 #include "service/settings/preview.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 
 namespace writ {
 namespace {

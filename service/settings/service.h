@@ -1,7 +1,7 @@
 #pragma once
 
 #include "events/database/connection_pool.h"
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "flyteidl2/settings/settings_service.pb.h"
 #include "projections/settings/chain_cache.h"
 #include "projections/settings/reader.h"

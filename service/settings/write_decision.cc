@@ -1,6 +1,6 @@
 #include "service/settings/write_decision.h"
 
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 #include "projections/settings/history.h"
 #include "projections/settings/table.h"
 #include "schema/settings/leaf_diff.h"

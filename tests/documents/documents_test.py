@@ -42,10 +42,10 @@ MASKS = [
 NOT_RUN = {
     ("README.md", "./tools/run"): "installs packages and builds",
     ("docs/guides/kubectl.md", "cd"): "needs Go; controller_test.py builds and runs it",
-    ("docs/operations/alerts.md", "SELECT"): "tests/acceptance/outage_test.cc",
-    ("docs/operations/backup.md", "mkdir"): "tests/acceptance/backup_test.cc",
+    ("docs/operations/alerts.md", "SELECT"): "tests/acceptance/operations/outage_test.cc",
+    ("docs/operations/backup.md", "mkdir"): "tests/acceptance/operations/backup_test.cc",
     ("docs/operations/backup.md", "sudo"): "changes the services of the machine",
-    ("docs/operations/database.md", "psql"): "tests/acceptance/moving_test.cc",
+    ("docs/operations/database.md", "psql"): "tests/acceptance/operations/moving_test.cc",
     ("docs/operations/install.md", "cd"): "needs a Docker engine; packaging_test.py runs the image's steps in a chroot",
     ("docs/operations/install.md", "sudo"): "needs systemd; packaging_test.py creates the token and runs the unit's command",
     ("docs/operations/install.md", "tools/package"): "builds; packaging_test.py packs the existing build and installs it",
@@ -192,7 +192,7 @@ class Links(unittest.TestCase):
         self.assertEqual(links.broken(documents()), [])
 
     def test_every_document_is_reached_from_the_first(self):
-        fixtures = {ROOT / "tests/acceptance/customer_flow.md"}
+        fixtures = {ROOT / "tests/acceptance/settings/customer_flow.md"}
         self.assertEqual(links.unreached(ROOT / "README.md", sorted(set(documents()) - fixtures)), [])
 
 

@@ -11,10 +11,10 @@
 
 #include "events/database/connection.h"
 #include "events/database/migrator.h"
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "events/random.h"
 #include "service/settings/write_decision.h"
-#include "tools/client/kinds.h"
+#include "service/app/kinds.h"
 
 namespace {
 

@@ -7,7 +7,7 @@
 #include "schema/text/encoding.h"
 #include "service/audit/exported_log.h"
 #include "service/rpc/error.h"
-#include "tools/client/kinds.h"
+#include "service/app/kinds.h"
 
 namespace writ::client {
 namespace {

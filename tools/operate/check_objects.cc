@@ -5,9 +5,9 @@
 #include <sstream>
 
 #include "service/resources/conditions.h"
-#include "service/resources/object.h"
-#include "service/resources/prepare.h"
-#include "service/resources/print.h"
+#include "service/resources/write/object.h"
+#include "service/resources/write/prepare.h"
+#include "service/resources/api/print.h"
 
 namespace writ {
 namespace {

@@ -7,7 +7,7 @@
 #include "events/database/connection.h"
 #include "events/database/migrator.h"
 #include "events/errors.h"
-#include "events/private_postgres/cluster_home.h"
+#include "tools/postgres/cluster_home.h"
 #include "tools/operate/database.h"
 #include "tools/terminal/exit_codes.h"
 #include "tools/terminal/given_options.h"

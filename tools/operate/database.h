@@ -4,7 +4,7 @@
 #include <memory>
 #include <string>
 
-#include "events/private_postgres/server.h"
+#include "tools/postgres/server.h"
 #include "tools/operate/database_options.h"
 
 namespace writ {

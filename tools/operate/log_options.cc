@@ -3,7 +3,7 @@
 #include <CLI/CLI.hpp>
 #include <fstream>
 
-#include "events/private_postgres/cluster_home.h"
+#include "tools/postgres/cluster_home.h"
 #include "events/proof/note.h"
 
 namespace writ {

@@ -10,7 +10,7 @@
 #include <string>
 #include <vector>
 
-#include "events/private_postgres/cluster_home.h"
+#include "tools/postgres/cluster_home.h"
 #include "service/identity/token_file.h"
 #include "tools/terminal/command.h"
 #include "tools/terminal/exit_codes.h"

@@ -5,9 +5,9 @@
 #include <string>
 #include <vector>
 
-#include "service/http/certificate.h"
-#include "service/http/limits.h"
-#include "service/http/listen_address.h"
+#include "service/http/tls/certificate.h"
+#include "service/http/admission/limits.h"
+#include "service/http/net/listen_address.h"
 #include "tools/operate/database_options.h"
 #include "tools/operate/log_options.h"
 #include "tools/serve/identity_options.h"

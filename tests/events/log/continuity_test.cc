@@ -1,6 +1,6 @@
 // Compares the log with the last signed checkpoint, and accepts a log that does not continue it.
 
-#include "events/log/continuity.h"
+#include "events/log/integrity/continuity.h"
 
 #include <boost/test/unit_test.hpp>
 #include <filesystem>

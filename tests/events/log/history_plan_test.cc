@@ -4,7 +4,7 @@
 #include <array>
 
 #include "events/database/connection.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/changes/changed_paths.h"
 #include "projections/resources/table.h"
 #include "projections/settings/table.h"

@@ -1,10 +1,10 @@
-#include "events/log/state_reader.h"
+#include "events/log/cache/state_reader.h"
 
 #include <atomic>
 #include <boost/test/unit_test.hpp>
 #include <future>
 
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/events/log/log_fixture.h"
 #include "tests/support/postgres_proxy.h"

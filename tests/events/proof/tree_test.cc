@@ -2,7 +2,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/continuity.h"
+#include "events/log/integrity/continuity.h"
 #include "events/proof/tiles.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/events/log/log_fixture.h"

@@ -3,7 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/resources/list.h"
 #include "projections/resources/type_changes.h"
 #include "tests/support/test_database.h"

@@ -5,7 +5,7 @@
 #include <optional>
 #include <thread>
 
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "projections/settings/table.h"
 #include "tests/projections/settings/log.h"
 #include "tests/support/wait.h"

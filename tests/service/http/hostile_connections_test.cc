@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "reference.pb.h"
-#include "service/http/open_files.h"
+#include "service/http/admission/open_files.h"
 #include "tests/service/http/hostile.h"
 #include "tests/service/http/test_certificate.h"
 #include "tests/support/wait.h"

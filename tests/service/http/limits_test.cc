@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "tests/service/http/raw_client.h"
 #include "tests/service/http/test_certificate.h"
 #include "tests/service/rpc/reference_service.h"

@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 #include "tests/service/http/test_certificate.h"
 
 namespace writ::test {

@@ -4,13 +4,13 @@
 
 #include "events/errors.h"
 #include "events/log/log_events.h"
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "projections/replay/verify.h"
 #include "projections/resources/table.h"
-#include "schema/resources/definition_file.h"
-#include "service/resources/kind.h"
-#include "service/resources/object.h"
-#include "service/resources/record_definitions.h"
+#include "schema/resources/definition/definition_file.h"
+#include "service/resources/write/kind.h"
+#include "service/resources/write/object.h"
+#include "service/resources/registry/record_definitions.h"
 #include "service/settings/write_decision.h"
 
 namespace writ::test {

@@ -8,7 +8,7 @@
 
 #include "reference.pb.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/frame.h"
 #include "service/rpc/grpc.h"
 #include "tests/service/http/raw_client.h"

@@ -2,11 +2,11 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "projections/resources/table.h"
 #include "projections/settings/reader.h"
 #include "projections/settings/table.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 #include "service/settings/service.h"
 #include "tests/support/test_database.h"
 

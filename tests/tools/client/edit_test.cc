@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "tests/acceptance/child.h"
+#include "tests/acceptance/support/child.h"
 #include "tests/tools/client/fixture.h"
 
 namespace writ::test {
