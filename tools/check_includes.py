@@ -15,11 +15,24 @@ LAYERS = ["schema", "migrations", "events", "projections", "service", "tools"]
 # The rooms of each folder, lowest first. Rooms on one line must not include each other. "." is the
 # folder itself.
 ROOMS = {
-    "schema": ["text", "json", "documents formats", "settings cel", "runs", "resources"],
-    "events": [".", "database", "proof", "log private_postgres"],
+    "schema": [
+        "text", "json", "documents formats", "settings cel", "runs",
+        "resources", "resources/validation resources/rules resources/query", "resources/definition",
+    ],
+    "events": [".", "database", "proof", "log", "log/cache log/read", "log/integrity", "log/write"],
     "projections": ["settings resources", "changes", "replay"],
-    "service": ["http", "rpc", "settings", "identity", "resources", "audit", "runs admin monitoring console openapi"],
-    "tools": ["terminal", "client", "client/commands", "operate", "serve", ".", "bench"],
+    "service": [
+        "http/admission http/tls", "http/message", "http/net", "http/http1 http/http2", "http",
+        "rpc",
+        "api",
+        "identity",
+        "settings",
+        "resources", "resources/write", "resources/registry resources/lifecycle resources/read", "resources/api",
+        "audit",
+        "runs admin monitoring console openapi",
+        "app",
+    ],
+    "tools": ["terminal postgres", "client", "client/commands", "operate", "serve", ".", "bench"],
 }
 # Includes and names of libraries that only some folders may use.
 CONFINED = [

@@ -4,8 +4,8 @@
 
 #include "events/database/first_bytes.h"
 #include "events/log/integrity/erasure.h"
-#include "events/log/read/history.h"
 #include "events/log/log_events.h"
+#include "events/log/read/history.h"
 #include "projections/resources/sort_key.h"
 #include "projections/resources/table.h"
 #include "projections/resources/type_indexes.h"

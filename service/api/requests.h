@@ -5,12 +5,11 @@
 #include <string_view>
 #include <vector>
 
-#include "events/log/write/sequencer.h"
+#include "events/types.h"
 #include "schema/resources/subject.h"
 #include "schema/settings/scope.h"
 #include "schema/settings/validate.h"
 #include "service/rpc/context.h"
-#include "service/settings/write_decision.h"
 
 namespace writ {
 
@@ -45,15 +44,5 @@ void check_reason(const RequestContext& context);
 /// besides its method, record and expected version.
 std::string command_fingerprint(std::string_view method, const ScopeKey& key,
                                 StreamVersion expected, std::string_view what);
-
-/// Sends a validated command through the sequencer with the caller as its actor. `fingerprint` is
-/// only called when the caller has sent an idempotency key. Throws ConnectError when it is
-/// rejected, and what Sequencer::submit throws.
-Accepted submit_settings(Sequencer& sequencer, const RequestContext& context,
-                         SettingsCommand settings, std::string fingerprint);
-
-/// Finds out whether submit_settings would be refused now, without checking the reason. Writes
-/// nothing. Throws the same.
-void check_settings(Sequencer& sequencer, const RequestContext& context, SettingsCommand settings);
 
 }  // namespace writ

@@ -2,8 +2,8 @@
 
 #include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
-#include "service/resources/write/kind.h"
 #include "service/resources/types.h"
+#include "service/resources/write/kind.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

@@ -2,7 +2,6 @@
 
 #include <cstdlib>
 
-#include "tools/terminal/exit_codes.h"
 
 namespace writ {
 
@@ -12,7 +11,7 @@ void LastResort::arm(std::chrono::milliseconds time) {
     if (over_.wait_for(lock, time, [this] { return done_; })) return;
     log_.tell("the database does not answer; stopped without waiting for it");
     log_.flush();
-    std::_Exit(kFailure);
+    std::_Exit(EXIT_FAILURE);
   });
 }
 

@@ -36,4 +36,14 @@ class OperatorLog {
   const std::shared_ptr<State> state_;  // shared with the thread, which may hang forever
 };
 
+inline auto to_tell_failures(OperatorLog& log) {
+  return [&log](std::string_view request, std::string_view what) {
+    log.tell("request " + std::string(request) + ": " + std::string(what));
+  };
+}
+
+inline auto to_warn(OperatorLog& log) {
+  return [&log](const std::string& line) { log.warn(line); };
+}
+
 }  // namespace writ

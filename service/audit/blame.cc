@@ -6,8 +6,8 @@
 #include "projections/resources/table.h"
 #include "schema/json/pointer.h"
 #include "schema/resources/object_diff.h"
-#include "service/rpc/error.h"
 #include "service/api/proto_time.h"
+#include "service/rpc/error.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

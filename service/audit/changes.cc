@@ -14,11 +14,11 @@
 #include "schema/json/protojson.h"
 #include "schema/settings/validate.h"
 #include "schema/text/base64.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "service/audit/subject.h"
 #include "service/rpc/error.h"
 #include "service/rpc/memory_reservation.h"
-#include "service/api/proto_time.h"
-#include "service/api/requests.h"
 
 namespace writ {
 namespace {

@@ -11,11 +11,11 @@
 #include "projections/settings/table.h"
 #include "schema/settings/leaf_diff.h"
 #include "schema/settings/validate.h"
+#include "service/api/requests.h"
 #include "service/audit/blame.h"
 #include "service/audit/changes.h"
 #include "service/audit/service.h"
 #include "service/rpc/error.h"
-#include "service/api/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

@@ -2,9 +2,9 @@
 
 #include "events/log/read/history.h"
 #include "events/proof/tiles.h"
+#include "service/api/requests.h"
 #include "service/audit/changes.h"
 #include "service/audit/point.h"
-#include "service/api/requests.h"
 #include "writ/audit/v1/audit.pb.h"
 
 namespace writ {

@@ -1,11 +1,11 @@
 #include "events/errors.h"
 #include "schema/resources/object_diff.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "service/audit/blame.h"
 #include "service/audit/point.h"
 #include "service/audit/service.h"
 #include "service/audit/subject.h"
-#include "service/api/proto_time.h"
-#include "service/api/requests.h"
 #include "writ/settings/v1/errors.pb.h"
 
 namespace writ {

@@ -2,13 +2,14 @@
 
 #include "projections/settings/table.h"
 #include "schema/settings/leaf_diff.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "service/audit/blame.h"
 #include "service/audit/changes.h"
 #include "service/audit/point.h"
 #include "service/audit/subject.h"
 #include "service/identity/method_access.h"
-#include "service/api/proto_time.h"
-#include "service/api/requests.h"
+#include "service/settings/submit.h"
 
 namespace writ {
 namespace {

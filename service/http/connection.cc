@@ -3,11 +3,11 @@
 #include <chrono>
 #include <utility>
 
-#include "service/http/message/error.h"
-#include "service/http/net/exchange.h"
-#include "service/http/message/format.h"
 #include "service/http/http2/http2_connection.h"
+#include "service/http/message/error.h"
+#include "service/http/message/format.h"
 #include "service/http/message/request_id.h"
+#include "service/http/net/exchange.h"
 
 namespace writ {
 namespace {

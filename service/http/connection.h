@@ -3,9 +3,9 @@
 #include <string>
 
 #include "service/http/http1/answer_writer.h"
+#include "service/http/http1/request_reader.h"
 #include "service/http/net/connection_state.h"
 #include "service/http/net/environment.h"
-#include "service/http/http1/request_reader.h"
 #include "service/http/net/socket.h"
 
 namespace writ {

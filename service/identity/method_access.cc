@@ -7,9 +7,9 @@
 
 #include "flyteidl2/settings/settings_service.pb.h"
 #include "schema/settings/validate.h"
+#include "service/api/requests.h"
 #include "service/http/message/percent.h"
 #include "service/rpc/error.h"
-#include "service/api/requests.h"
 #include "writ/audit/v1/audit.pb.h"
 
 namespace writ {

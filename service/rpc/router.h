@@ -16,8 +16,8 @@
 #include <vector>
 
 #include "service/http/admission/limits.h"
-#include "service/http/net/listen_address.h"
 #include "service/http/message/message.h"
+#include "service/http/net/listen_address.h"
 #include "service/rpc/caller.h"
 #include "service/rpc/context.h"
 #include "service/rpc/error.h"

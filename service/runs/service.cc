@@ -5,8 +5,8 @@
 
 #include "projections/settings/table.h"
 #include "schema/runs/apply.h"
-#include "service/audit/point.h"
 #include "service/api/requests.h"
+#include "service/audit/point.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

@@ -11,8 +11,8 @@
 #include "schema/json/protojson.h"
 #include "schema/settings/setting.h"
 #include "schema/text/quote.h"
-#include "service/rpc/error.h"
 #include "service/api/requests.h"
+#include "service/rpc/error.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {

@@ -13,10 +13,11 @@
 #include "schema/settings/prune.h"
 #include "schema/settings/scope.h"
 #include "schema/settings/validate.h"
+#include "service/api/requests.h"
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
 #include "service/settings/preview.h"
-#include "service/api/requests.h"
+#include "service/settings/submit.h"
 
 namespace writ {
 namespace {

@@ -6,9 +6,9 @@
 
 #include "events/log/write/sequencer.h"
 #include "service/api/requests.h"
+#include "service/app/kinds.h"
 #include "tests/acceptance/support/log_checks.h"
 #include "tests/acceptance/support/resources.h"
-#include "service/app/kinds.h"
 
 namespace writ::test {
 namespace {

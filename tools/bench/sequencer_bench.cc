@@ -13,8 +13,8 @@
 #include "events/database/migrator.h"
 #include "events/log/write/sequencer.h"
 #include "events/random.h"
-#include "service/settings/write_decision.h"
 #include "service/app/kinds.h"
+#include "service/settings/write_decision.h"
 
 namespace {
 

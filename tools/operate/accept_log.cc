@@ -11,6 +11,7 @@
 #include "events/database/connection.h"
 #include "events/database/migrator.h"
 #include "events/log/log_events.h"
+#include "events/log/write/accept_log.h"
 #include "events/log/write/sequencer.h"
 #include "service/app/kinds.h"
 #include "tools/client/options.h"

@@ -4,10 +4,10 @@
 #include <iomanip>
 #include <sstream>
 
+#include "service/resources/api/print.h"
 #include "service/resources/conditions.h"
 #include "service/resources/write/object.h"
 #include "service/resources/write/prepare.h"
-#include "service/resources/api/print.h"
 
 namespace writ {
 namespace {

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "tools/postgres/server.h"
 #include "tools/operate/database_options.h"
+#include "tools/postgres/server.h"
 
 namespace writ {
 

@@ -10,8 +10,8 @@
 #include <string>
 #include <vector>
 
-#include "tools/postgres/cluster_home.h"
 #include "service/identity/token_file.h"
+#include "tools/postgres/cluster_home.h"
 #include "tools/terminal/command.h"
 #include "tools/terminal/exit_codes.h"
 #include "tools/terminal/option_checks.h"

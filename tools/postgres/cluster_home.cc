@@ -20,8 +20,8 @@
 
 #include "events/errors.h"
 #include "events/file_owner.h"
-#include "tools/postgres/postmaster.h"
 #include "events/sha256.h"
+#include "tools/postgres/postmaster.h"
 
 namespace writ {
 namespace {

@@ -335,7 +335,7 @@ std::string PrivatePostgres::why_not_started(const ChildResult& result) const {
 void PrivatePostgres::make_database() {
   try {
     Connection connection(with_session_settings(this->connection(kSuperuser, "postgres")));
-    const pqxx::result found =
+    const auto found =
         connection.exec("SELECT FROM pg_database WHERE datname = '" + std::string(kDatabase) + "'");
     if (!found.empty()) return;
     connection.exec("CREATE DATABASE " + std::string(kDatabase));

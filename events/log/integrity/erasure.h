@@ -1,11 +1,10 @@
 #pragma once
 
+#include "events/log/log_events.h"
 #include "events/log/stream_kind.h"
 
 namespace writ {
 
-/// The content of one event was erased. Its detail says which, under kErasedPosition.
-inline constexpr char kLogErased[] = "log.erased";            // frozen
 inline constexpr char kErasedPosition[] = "erased_position";  // frozen
 
 /// Erases the payload and the salt of the event at this position, and everything that the database

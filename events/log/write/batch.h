@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "events/database/connection.h"
-#include "events/log/write/append.h"
 #include "events/log/cache/log_state.h"
 #include "events/log/cache/state_query.h"
 #include "events/log/stream_kind.h"
+#include "events/log/write/append.h"
 
 namespace writ {
 

@@ -11,10 +11,10 @@
 #include "events/database/array_literal.h"
 #include "events/database/migrator.h"
 #include "events/database/storable_text.h"
-#include "events/log/integrity/continuity.h"
-#include "events/log/read/history.h"
 #include "events/log/cache/lone_writer.h"
 #include "events/log/cache/state_query.h"
+#include "events/log/integrity/continuity.h"
+#include "events/log/read/history.h"
 #include "events/log/write/write_check.h"
 
 namespace writ {

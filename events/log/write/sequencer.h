@@ -13,10 +13,10 @@
 #include <vector>
 
 #include "events/database/connection.h"
-#include "events/log/write/batch.h"
-#include "events/log/integrity/clock_check.h"
 #include "events/log/cache/log_state.h"
+#include "events/log/integrity/clock_check.h"
 #include "events/log/stream_kind.h"
+#include "events/log/write/batch.h"
 #include "events/proof/checkpoint.h"
 #include "events/proof/tiles.h"
 

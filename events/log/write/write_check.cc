@@ -1,7 +1,7 @@
 #include "events/log/write/write_check.h"
 
-#include "events/log/write/append.h"
 #include "events/log/cache/state_query.h"
+#include "events/log/write/append.h"
 
 namespace writ {
 namespace {

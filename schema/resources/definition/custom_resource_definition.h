@@ -2,8 +2,8 @@
 
 #include <vector>
 
-#include "schema/resources/definition/declared_object.h"
 #include "schema/resources/definition.h"
+#include "schema/resources/definition/declared_object.h"
 
 namespace writ {
 

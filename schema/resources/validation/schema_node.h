@@ -12,8 +12,8 @@
 #include <vector>
 
 #include "schema/json/value.h"
-#include "schema/resources/validation/field_path.h"
 #include "schema/resources/schema.h"
+#include "schema/resources/validation/field_path.h"
 #include "schema/resources/validation/schema_rules.h"
 #include "schema/resources/validation/text_format.h"
 

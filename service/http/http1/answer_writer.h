@@ -4,10 +4,10 @@
 #include <string>
 #include <string_view>
 
-#include "service/http/net/connection_state.h"
-#include "service/http/net/environment.h"
 #include "service/http/message/format.h"
 #include "service/http/message/message.h"
+#include "service/http/net/connection_state.h"
+#include "service/http/net/environment.h"
 #include "service/http/net/socket.h"
 
 namespace writ {

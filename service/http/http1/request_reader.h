@@ -5,10 +5,10 @@
 #include <string_view>
 
 #include "service/http/admission/body_buffer.h"
-#include "service/http/net/connection_state.h"
-#include "service/http/net/environment.h"
 #include "service/http/message/head.h"
 #include "service/http/message/message.h"
+#include "service/http/net/connection_state.h"
+#include "service/http/net/environment.h"
 #include "service/http/net/socket.h"
 
 namespace writ {

@@ -4,8 +4,8 @@
 #include <chrono>
 #include <cstring>
 
-#include "service/http/net/exchange.h"
 #include "service/http/message/format.h"
+#include "service/http/net/exchange.h"
 
 namespace writ {
 namespace {

@@ -9,9 +9,9 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/net/environment.h"
-#include "service/http/message/message.h"
 #include "service/http/http2/ready_streams.h"
+#include "service/http/message/message.h"
+#include "service/http/net/environment.h"
 
 namespace writ {
 

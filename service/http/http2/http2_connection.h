@@ -11,12 +11,12 @@
 #include <string_view>
 #include <vector>
 
-#include "service/http/net/connection_state.h"
-#include "service/http/net/environment.h"
 #include "service/http/http2/http2_stream.h"
 #include "service/http/http2/ready_streams.h"
-#include "service/http/net/socket.h"
 #include "service/http/http2/stream_queue.h"
+#include "service/http/net/connection_state.h"
+#include "service/http/net/environment.h"
+#include "service/http/net/socket.h"
 
 namespace writ {
 

@@ -6,13 +6,13 @@
 #include <string_view>
 
 #include "service/http/admission/body_buffer.h"
-#include "service/http/message/body_pieces.h"
-#include "service/http/net/environment.h"
-#include "service/http/message/head.h"
-#include "service/http/http2/http2_answer.h"
 #include "service/http/admission/memory_budget.h"
-#include "service/http/message/message.h"
+#include "service/http/http2/http2_answer.h"
 #include "service/http/http2/ready_streams.h"
+#include "service/http/message/body_pieces.h"
+#include "service/http/message/head.h"
+#include "service/http/message/message.h"
+#include "service/http/net/environment.h"
 #include "service/http/net/socket.h"
 
 namespace writ {

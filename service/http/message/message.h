@@ -7,9 +7,9 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/message/head.h"
 #include "service/http/admission/memory_budget.h"
 #include "service/http/admission/shared_places.h"
+#include "service/http/message/head.h"
 
 namespace writ {
 

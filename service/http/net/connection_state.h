@@ -4,7 +4,7 @@
 #include <chrono>
 #include <cstddef>
 
-#include "service/http/server.h"
+#include "service/http/net/server_options.h"
 #include "service/http/net/socket.h"
 
 namespace writ {

@@ -9,9 +9,9 @@
 #include <utility>
 
 #include "service/http/admission/memory_budget.h"
-#include "service/http/message/message.h"
-#include "service/http/server.h"
 #include "service/http/admission/shared_places.h"
+#include "service/http/message/message.h"
+#include "service/http/net/server_options.h"
 
 namespace writ {
 

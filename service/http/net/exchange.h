@@ -2,8 +2,8 @@
 
 #include <cstddef>
 
-#include "service/http/net/environment.h"
 #include "service/http/message/message.h"
+#include "service/http/net/environment.h"
 
 namespace writ {
 

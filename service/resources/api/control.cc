@@ -6,8 +6,8 @@
 #include "schema/formats/name_syntax.h"
 #include "schema/resources/names.h"
 #include "service/identity/method_access.h"
-#include "service/resources/error.h"
 #include "service/resources/api/path.h"
+#include "service/resources/error.h"
 
 namespace writ {
 namespace {

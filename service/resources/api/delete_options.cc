@@ -1,8 +1,8 @@
 #include "service/resources/api/delete_options.h"
 
 #include "schema/text/quote.h"
-#include "service/resources/write/object.h"
 #include "service/resources/api/path.h"
+#include "service/resources/write/object.h"
 
 namespace writ {
 namespace {

@@ -9,8 +9,8 @@
 #include <set>
 
 #include "events/sha256.h"
-#include "service/resources/error.h"
 #include "service/resources/api/namespaces.h"
+#include "service/resources/error.h"
 
 namespace writ {
 namespace {

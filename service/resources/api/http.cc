@@ -17,11 +17,11 @@
 #include "service/resources/api/discovery.h"
 #include "service/resources/api/list_request.h"
 #include "service/resources/api/namespaces.h"
-#include "service/resources/write/object.h"
 #include "service/resources/api/path.h"
 #include "service/resources/api/print.h"
 #include "service/resources/api/scale.h"
 #include "service/resources/api/yaml_body.h"
+#include "service/resources/write/object.h"
 #include "service/rpc/error.h"
 #include "service/rpc/memory_reservation.h"
 

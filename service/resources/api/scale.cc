@@ -3,8 +3,8 @@
 #include <algorithm>
 
 #include "projections/resources/table.h"
-#include "schema/resources/validation/field_path.h"
 #include "schema/resources/query/json_path.h"
+#include "schema/resources/validation/field_path.h"
 #include "service/resources/write/object.h"
 
 namespace writ {

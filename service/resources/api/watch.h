@@ -8,8 +8,8 @@
 #include "events/database/connection_pool.h"
 #include "events/log/read/follower.h"
 #include "service/resources/api/answer_form.h"
-#include "service/resources/write/service.h"
 #include "service/resources/read/type_feed.h"
+#include "service/resources/write/service.h"
 #include "service/rpc/context.h"
 
 namespace writ {

@@ -10,10 +10,10 @@
 #include "projections/resources/table.h"
 #include "projections/resources/type_indexes.h"
 #include "schema/text/quote.h"
+#include "service/api/proto_time.h"
 #include "service/resources/read/cursor.h"
 #include "service/resources/write/object.h"
 #include "service/resources/write/service.h"
-#include "service/api/proto_time.h"
 
 namespace writ {
 namespace {

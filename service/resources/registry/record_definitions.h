@@ -3,8 +3,8 @@
 #include <string>
 #include <vector>
 
-#include "events/log/write/sequencer.h"
 #include "events/log/cache/state_reader.h"
+#include "events/log/write/sequencer.h"
 #include "service/resources/definitions.h"
 
 namespace writ {

@@ -8,8 +8,8 @@
 
 #include "projections/resources/lookup.h"
 #include "schema/resources/limits.h"
-#include "service/resources/write/object_view.h"
 #include "service/resources/operation.h"
+#include "service/resources/write/object_view.h"
 
 namespace writ {
 

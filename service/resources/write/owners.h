@@ -1,7 +1,7 @@
 #pragma once
 
-#include "service/resources/write/object_view.h"
 #include "service/resources/operation.h"
+#include "service/resources/write/object_view.h"
 
 namespace writ {
 

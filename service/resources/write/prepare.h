@@ -8,9 +8,9 @@
 #include "events/log/stream_kind.h"
 #include "projections/resources/lookup.h"
 #include "schema/json/parsed_size.h"
-#include "service/resources/write/batching.h"
 #include "service/resources/definitions.h"
 #include "service/resources/operation.h"
+#include "service/resources/write/batching.h"
 
 namespace writ {
 

@@ -15,11 +15,11 @@
 #include "schema/resources/definition/declaration.h"
 #include "schema/text/quote.h"
 #include "schema/text/utf8.h"
+#include "service/api/requests.h"
 #include "service/resources/write/index_cost.h"
 #include "service/resources/write/kind.h"
 #include "service/resources/write/object.h"
 #include "service/resources/write/reader_here.h"
-#include "service/api/requests.h"
 
 namespace writ {
 namespace {

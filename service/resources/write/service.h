@@ -10,10 +10,10 @@
 #include <vector>
 
 #include "events/database/connection_pool.h"
-#include "events/log/write/sequencer.h"
 #include "events/log/cache/state_reader.h"
-#include "service/resources/write/capacity.h"
+#include "events/log/write/sequencer.h"
 #include "service/resources/operation.h"
+#include "service/resources/write/capacity.h"
 #include "service/resources/write/prepare.h"
 #include "service/rpc/context.h"
 

@@ -348,7 +348,8 @@ BOOST_AUTO_TEST_CASE(that_was_restored_and_accepted_ends_what_resumes_from_befor
 BOOST_AUTO_TEST_CASE(of_a_program_before_the_tree_gets_its_tree_and_serves_on) {
   // 310 events of 5 records, written by the last program that knew no tree.
   const auto database = TestDatabase::empty();
-  restore(database.conninfo(), WRIT_SOURCE_DIR "/tests/acceptance/operations/dumps/before_tree.dump",
+  restore(database.conninfo(),
+          WRIT_SOURCE_DIR "/tests/acceptance/operations/dumps/before_tree.dump",
           {"--no-owner", "--no-acl"});
   WritProcess writ(database);
   ApiClient client(writ.port());

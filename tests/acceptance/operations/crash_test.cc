@@ -6,8 +6,8 @@
 #include <random>
 #include <set>
 
-#include "tests/acceptance/support/api_client.h"
 #include "tests/acceptance/operations/crash_load.h"
+#include "tests/acceptance/support/api_client.h"
 #include "tests/acceptance/support/log_checks.h"
 #include "tests/acceptance/support/private_data.h"
 #include "tests/acceptance/support/random_settings.h"

@@ -4,10 +4,10 @@
 #include <future>
 #include <random>
 
+#include "tests/acceptance/resources/task_history.h"
 #include "tests/acceptance/support/in_parallel.h"
 #include "tests/acceptance/support/log_checks.h"
 #include "tests/acceptance/support/random_settings.h"
-#include "tests/acceptance/resources/task_history.h"
 #include "tests/support/postgres_proxy.h"
 #include "tests/support/wait.h"
 

@@ -57,7 +57,8 @@ std::vector<Step> steps_of_document(const std::string& text) {
 /// The files of flow/ in order of their names.
 std::vector<Step> steps_of_files() {
   std::set<std::filesystem::path> files;
-  for (const auto& entry : std::filesystem::directory_iterator(kSource / "tests/acceptance/settings/flow"))
+  for (const auto& entry :
+       std::filesystem::directory_iterator(kSource / "tests/acceptance/settings/flow"))
     files.insert(entry.path());
   std::vector<Step> steps;
   for (const auto& file : files) {
@@ -92,7 +93,8 @@ void run_in_json(const std::vector<Step>& steps) {
 BOOST_AUTO_TEST_SUITE(customer_flow)
 
 BOOST_AUTO_TEST_CASE(the_document_holds_word_for_word) {
-  const auto steps = steps_of_document(read_file(kSource / "tests/acceptance/settings/customer_flow.md"));
+  const auto steps =
+      steps_of_document(read_file(kSource / "tests/acceptance/settings/customer_flow.md"));
   BOOST_REQUIRE(steps.size() == 8u);
   run_in_json(steps);
 }

@@ -10,8 +10,8 @@
 #include <system_error>
 
 #include "events/database/connection.h"
-#include "tools/postgres/binaries.h"
 #include "tests/support/wait.h"
+#include "tools/postgres/binaries.h"
 
 namespace writ::test {
 

@@ -6,6 +6,7 @@
 #include <filesystem>
 
 #include "events/log/log_events.h"
+#include "events/log/write/accept_log.h"
 #include "events/random.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/events/log/log_fixture.h"

@@ -3,14 +3,14 @@
 #include <cstdlib>
 
 #include "events/errors.h"
-#include "events/log/log_events.h"
 #include "events/log/cache/state_query.h"
+#include "events/log/log_events.h"
 #include "projections/replay/verify.h"
 #include "projections/resources/table.h"
 #include "schema/resources/definition/definition_file.h"
+#include "service/resources/registry/record_definitions.h"
 #include "service/resources/write/kind.h"
 #include "service/resources/write/object.h"
-#include "service/resources/registry/record_definitions.h"
 #include "service/settings/write_decision.h"
 
 namespace writ::test {

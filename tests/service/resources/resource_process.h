@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "events/database/connection_pool.h"
-#include "events/log/write/sequencer.h"
 #include "events/log/cache/state_reader.h"
+#include "events/log/write/sequencer.h"
 #include "service/resources/write/service.h"
 #include "tests/support/test_database.h"
 

@@ -14,8 +14,8 @@
 
 #include "events/database/connection.h"
 #include "events/errors.h"
-#include "tools/postgres/postmaster.h"
 #include "tests/support/wait.h"
+#include "tools/postgres/postmaster.h"
 
 namespace writ {
 namespace {
