@@ -20,7 +20,7 @@ ROOMS = {
         "resources", "resources/validation resources/rules resources/query", "resources/definition",
     ],
     "events": [".", "database", "proof", "log", "log/cache log/read", "log/integrity", "log/write"],
-    "projections": ["settings resources", "changes", "replay"],
+    "projections": ["policies", "settings resources", "changes", "replay"],
     "service": [
         "http/admission http/tls", "http/message", "http/net", "http/http1 http/http2", "http",
         "rpc",

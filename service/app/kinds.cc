@@ -2,6 +2,7 @@
 
 #include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
+#include "projections/policies/table.h"
 #include "service/resources/types.h"
 #include "service/resources/write/kind.h"
 #include "service/settings/write_decision.h"
@@ -10,8 +11,9 @@ namespace writ {
 
 const std::vector<StreamKind>& stream_kinds() {
   static const std::vector<StreamKind> kinds = {
-      settings_kind(), resource_kind(types_in_code()), definition_kind(), log_kind(),
-      erasure_kind(),
+      settings_kind(),   resource_kind(types_in_code()),
+      definition_kind(), log_kind(),
+      erasure_kind(),    policy_streams({}),
   };
   return kinds;
 }
