@@ -20,11 +20,11 @@ ROOMS = {
         "resources", "resources/validation resources/rules resources/query", "resources/definition",
     ],
     "events": [".", "database", "proof", "log", "log/cache log/read", "log/integrity", "log/write"],
-    "projections": ["policies", "settings resources", "changes", "replay"],
+    "projections": ["access policies", "settings resources", "changes", "replay"],
     "service": [
         "http/admission http/tls", "http/message", "http/net", "http/http1 http/http2", "http",
         "rpc",
-        "api",
+        "api outbound",
         "identity",
         "settings",
         "resources", "resources/write", "resources/registry resources/lifecycle resources/read", "resources/api",
@@ -38,7 +38,7 @@ ROOMS = {
 CONFINED = [
     (re.compile(r'#include\s*[<"](pqxx|libpq-fe)|\bpqxx::'), "pqxx",
      ("events/", "projections/", "tests/events/", "tests/projections/", "tests/support/")),
-    (re.compile(r'#include\s*[<"]httplib|\bhttplib::'), "httplib", ("tools/", "tests/")),
+    (re.compile(r'#include\s*[<"]httplib|\bhttplib::'), "httplib", ("service/outbound/", "tools/", "tests/")),
 ]
 INCLUDE = re.compile(r'\s*#\s*include\s*([<"])([^>"]+)[>"]')
 NOT_CODE = re.compile(r'//.*|"(?:[^"\\]|\\.)*"')
