@@ -118,14 +118,9 @@ bool asks_for_the_past(const Message& request, const Fields& points) {
 
 [[noreturn]] void deny(const Caller& caller, Role role, const std::string& where,
                        const std::string& what = "this") {
-  std::string held = caller.scopes.empty() ? "no role" : std::string(role_name(caller.role));
-  for (std::size_t i = 0; i < caller.scopes.size(); ++i) {
-    held += i == 0 ? " on " : ", ";
-    held += caller.scopes[i].text();
-  }
   std::string text = what + " needs the role ";
   text += role_name(role);
-  text += " on " + where + "; " + caller.name + " has " + held;
+  text += " on " + where + "; " + caller.name + " has " + caller.grants_text();
   throw ConnectError(Code::kPermissionDenied, text);
 }
 
@@ -173,8 +168,7 @@ AccessCheck access_to(const google::protobuf::MethodDescriptor& method) {
     case Where::kHandler:
     case Where::kAnywhere:
       return [role](const RequestContext& context, const Message&) {
-        if (context.caller.role < role || context.caller.scopes.empty())
-          deny(context.caller, role, "any scope");
+        if (!context.caller.may_anywhere(role)) deny(context.caller, role, "any scope");
       };
     case Where::kEverywhere:
       return [role](const RequestContext& context, const Message&) {

@@ -57,10 +57,9 @@ Token from_message(const identity::v1::Token& message) {
   if (!is_actor_name(message.name())) throw std::invalid_argument("no name for an actor");
   const auto role = parse_role(message.role());
   if (!role) throw std::invalid_argument("unknown role \"" + message.role() + "\"");
-  token.caller.role = *role;
   if (message.scopes().empty()) throw std::invalid_argument("no scope");
   for (const std::string& scope : message.scopes())
-    token.caller.scopes.push_back(RoleScope::parse(scope));
+    token.caller.grants.push_back({*role, RoleScope::parse(scope)});
   token.secret_sha256 = from_hex(message.secret_sha256());
   if (!token.secret_sha256.empty() && token.secret_sha256.size() != sizeof(Digest))
     throw std::invalid_argument("secretSha256 is not a SHA-256");
@@ -74,8 +73,8 @@ identity::v1::Token to_message(const Token& token) {
   identity::v1::Token message;
   message.set_name(token.caller.name);
   message.set_secret_sha256(hex(token.secret_sha256));
-  message.set_role(std::string(role_name(token.caller.role)));
-  for (const RoleScope& scope : token.caller.scopes) message.add_scopes(scope.text());
+  message.set_role(std::string(role_name(token.caller.grants.front().role)));
+  for (const Grant& grant : token.caller.grants) message.add_scopes(grant.scope.text());
   *message.mutable_created() = to_proto(token.created);
   if (token.expires) *message.mutable_expires() = to_proto(*token.expires);
   message.set_instance(token.caller.instance);

@@ -127,9 +127,8 @@ void warn_without_administrator(const std::vector<Token>& tokens) {
 int create_token(const TokenCommand& options) {
   Token token;
   token.caller.name = options.name;
-  token.caller.role = *parse_role(options.role);
   for (const std::string& scope : options.scopes)
-    token.caller.scopes.push_back(RoleScope::parse(scope));
+    token.caller.grants.push_back({*parse_role(options.role), RoleScope::parse(scope)});
   token.created = now();
   if (!options.expires_in.empty())
     token.expires = now() + *parse_typed_duration(options.expires_in);
@@ -160,14 +159,14 @@ int list_tokens(const TokenCommand& options) {
   if (std::filesystem::exists(options.file.path())) {
     for (const Token& token : read_tokens(options.file.path())) {
       std::string scopes;
-      for (const RoleScope& scope : token.caller.scopes)
-        scopes += (scopes.empty() ? "" : ",") + scope.text();
+      for (const Grant& grant : token.caller.grants)
+        scopes += (scopes.empty() ? "" : ",") + grant.scope.text();
       std::string expires = "never";
       if (token.expires)
         expires = format_timestamp(*token.expires).substr(0, 16) + "Z" +
                   (*token.expires <= now() ? " (over)" : "");
-      rows.push_back({token.caller.name, std::string(role_name(token.caller.role)), scopes,
-                      format_timestamp(token.created).substr(0, 16) + "Z", expires,
+      rows.push_back({token.caller.name, std::string(role_name(token.caller.grants.front().role)),
+                      scopes, format_timestamp(token.created).substr(0, 16) + "Z", expires,
                       token.caller.instance, token.secret_sha256.empty() ? "proxy" : "secret"});
     }
   }

@@ -124,7 +124,7 @@ BOOST_AUTO_TEST_CASE(when_all_connections_are_busy_a_new_one_is_told_to_come_bac
 BOOST_AUTO_TEST_CASE(long_calls_of_one_caller_leave_connections_to_others) {
   RouterOptions router;
   router.identify = [](const HttpRequest& request) {
-    return Caller{std::string(request.head.field("X-Name")), Role::kAdmin, {}};
+    return Caller{std::string(request.head.field("X-Name"))};
   };
   ReferenceServer server(few_connections(8), router);
   const auto echo = [](int wait_ms, const std::string& name) {
