@@ -288,8 +288,9 @@ class Verification {
   /// Computes them again beside the live ones, in one snapshot.
   bool totals_are_right(const StreamKind& kind) {
     const std::string& table = kind.totals->name;
+    connection_.set_timeout(kMaintenanceTimeout);
     connection_.exec(
-        "BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL statement_timeout = 0;"
+        "BEGIN ISOLATION LEVEL REPEATABLE READ;"
         " SET LOCAL search_path = pg_temp, writ; CREATE TEMPORARY TABLE " +
         table + " (LIKE writ." + table + ")");
     connection_.exec(kind.totals->again_sql);

@@ -40,9 +40,10 @@ CREATE TRIGGER make_envelope BEFORE INSERT OR UPDATE ON events FOR EACH ROW EXEC
 /// A long log: 2,000 records in 20 domains; 50 actors, one of whom wrote little; one setting and
 /// one resource that rarely changed. One event a second.
 void fill(Connection& owner) {
+  owner.set_timeout(kMaintenanceTimeout);
   owner.exec(kMakeEnvelopes);
   owner.exec(R"sql(
-SET synchronous_commit = off; SET statement_timeout = 0;
+SET synchronous_commit = off;
 INSERT INTO events (position, stream, version, type, recorded_at, actor, reason, request_id,
                     command_id, payload, payload_salt, envelope, leaf_hash)
 SELECT i, 'settings/v1::d' || i % 20 || ':p' || i % 2000, (i - 1) / 2000 + 1, 'settings.updated',
