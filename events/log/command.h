@@ -2,6 +2,7 @@
 
 #include <any>
 #include <chrono>
+#include <map>
 #include <memory>
 #include <optional>
 #include <string>
@@ -50,6 +51,11 @@ class Reader {
   /// Makes the events of one operation visible to the next operation of the same command. If the
   /// command is rejected later, all of them are undone.
   virtual void stage(std::vector<NewEvent> events) = 0;
+
+  /// The `recorded_at` that this command's events get. Outside the sequencer, the host's clock.
+  virtual Timestamp now() const {
+    return std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now());
+  }
 };
 
 /// The command is refused and leaves no event. `why` is a type of the kind's own.
@@ -74,6 +80,8 @@ struct Command {
   std::string idempotency_key;  ///< "" for none, else at most 128 bytes.
   std::string fingerprint;      ///< 32 bytes that tell this command from others under the same key.
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
+  /// Added to the detail of each event, whose own keys win.
+  std::map<std::string, std::string> detail = {};
 };
 
 /// One event that a command appended.

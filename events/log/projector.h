@@ -1,11 +1,14 @@
 #pragma once
 
+#include <bitset>
 #include <functional>
 #include <string>
 #include <vector>
 #include "events/database/connection.h"
 
 namespace writ {
+
+struct StreamKind;
 
 /// A read model kept in the append's own transaction: a table with one row a stream. Its columns
 /// are id (the position of the stream's first event), key (the stream's name without its prefix, in
@@ -63,5 +66,32 @@ struct KindIndex {
   /// By what the open transaction reads in the log. For rebuild and verify.
   std::function<IndexMaker(Connection&)> maker;
 };
+
+/// Folds the events of one append into the read models, within the append's own statement. It
+/// touches only the tables of the streams that it was given.
+class Projector {
+ public:
+  explicit Projector(const std::vector<StreamKind>& kinds) : kinds_(kinds) {}
+
+  /// The append has an event of this kind, which is one of `kinds`.
+  void add_event(const StreamKind& kind);
+  /// The append has index entries for this stream. Throws std::invalid_argument if it has no index.
+  void add_index_entries(const std::string& stream);
+  /// Every table of every kind.
+  void add_all();
+
+  bool has_index_entries() const { return indexes_.any(); }
+  /// Common table expressions that each begin with a comma. They read `ends` and `entries`.
+  std::string sql() const;
+  /// Equal for projectors of the same kinds whose SQL is equal.
+  std::string name() const;
+
+ private:
+  const std::vector<StreamKind>& kinds_;
+  std::bitset<64> tables_, indexes_;  // by index in `kinds_`
+};
+
+/// The tables of all kinds that an append writes.
+std::vector<std::string> tables_of(const std::vector<StreamKind>& kinds);
 
 }  // namespace writ

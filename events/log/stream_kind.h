@@ -2,6 +2,7 @@
 
 #include <any>
 #include <functional>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
@@ -36,6 +37,11 @@ struct StreamKind {
   std::function<std::string(const std::string& one, const std::string& other)> difference = {};
 
   KindHistory history = {};
+
+  /// The oldest server that reads these streams correctly, as its `kProgramNumber`; 0 for any. An
+  /// append raises `schema_info.min_program` to it in the event's own transaction.
+  int min_program = 0;
+  std::map<std::string, int> min_program_by_type = {};  ///< For event types that need more.
 };
 
 /// The kind that a stream belongs to; null when no kind fits.
@@ -43,8 +49,5 @@ const StreamKind* find_kind(const std::vector<StreamKind>& kinds, std::string_vi
 /// The same for an event. Throws CorruptLog when this program does not know its stream or type.
 const StreamKind& kind_of(const std::vector<StreamKind>& kinds, Position position,
                           std::string_view stream, std::string_view type);
-
-/// The tables of all kinds that an append writes.
-std::vector<std::string> tables_of(const std::vector<StreamKind>& kinds);
 
 }  // namespace writ

@@ -69,6 +69,7 @@ StreamKind policy_streams(std::vector<PolicyFamily> families) {
   for (const PolicyFamily& family : families)
     for (const std::string& type : family.event_types) kind.event_types.push_back(type);
   kind.project = {"policies", kPolicyFoldVersion, kPolicyRows, kOntoOlderPolicies};
+  kind.min_program = 4;
   kind.history = history_by_family(std::move(families));
   return kind;
 }

@@ -90,6 +90,7 @@ pqxx::result run(Connection& connection, const StateQuery& query, const std::str
     return connection.exec_prepared(name, pqxx::prepare::make_dynamic_params(params));
   // In one round trip. It is still a separate statement with its own snapshot, so it sees what the
   // last holder of the lock committed.
+  connection.prepare_now(name);
   std::string sql = first + "EXECUTE " + name + " (";
   for (const std::string& param : params) sql += connection.quote(param) + ',';
   sql.back() = ')';

@@ -41,7 +41,7 @@ struct StateRows {
 void prepare_state_query(Connection& connection);
 
 /// Asks in one round trip. `first` is SQL that runs before, e.g. to take a lock: the answer is then
-/// read under that lock. Needs prepare_now of "state" and "keyed_state".
+/// read under that lock.
 StateRows fetch_state(Connection& connection, const StateQuery& query,
                       const std::string& first = "");
 

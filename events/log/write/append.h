@@ -12,10 +12,10 @@
 
 namespace writ {
 
-/// One event as it is inserted; its command gives actor, reason and request id.
+/// One event as it is inserted; its command gives the request id.
 struct EventRow {
   StreamName stream;
-  std::string type, salt, envelope, command_id;
+  std::string type, salt, envelope, command_id, reason;
   Latest state;  ///< What the stream's newest event becomes.
   std::optional<std::vector<std::string>> changed_paths;
   std::map<std::string, std::string> index_entries;
@@ -39,8 +39,17 @@ struct Append {
   bool notify;  ///< Whether listeners are told: at most once a transaction.
 };
 
-/// Prepares the statements of an append, each at its first use. Once a connection.
-void prepare_append(Connection& connection, const std::vector<StreamKind>& kinds);
+/// What one statement writes: a single settings change must not pay for what others need. Each form
+/// is prepared at its first use.
+struct AppendForm {
+  Projector projector;
+  bool many_events = false;
+  bool keys = false;
+  int min_program = 0;
+};
+
+/// The statement, with named parameters. tests/projections/golden/ shows it assembled.
+std::string append_sql(const AppendForm& form);
 
 /// One statement that inserts events, folds them into the kinds' read models, adds to the index of
 /// changed paths, remembers idempotency keys, moves the head and notifies. Returns false and

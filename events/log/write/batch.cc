@@ -34,12 +34,6 @@ LookupRows look_up(Connection& connection, const std::string& sql,
   return found;
 }
 
-void prepare_batch_statements(Connection& connection, const std::vector<StreamKind>& kinds) {
-  prepare_state_query(connection);
-  for (const char* name : {"state", "keyed_state"}) connection.prepare_now(name);
-  prepare_append(connection, kinds);
-}
-
 std::string lock_all_sql(const std::vector<StreamKind>& kinds) {
   std::string tables;
   for (const std::string& name : tables_of(kinds)) tables += (tables.empty() ? "" : ", ") + name;
@@ -253,6 +247,7 @@ void Batch::take_back() {
 void Batch::append(NewEvent event) {
   for (const std::string* text : {&event.stream.value, &event.type, &event.payload})
     check_storable(*text);
+  event.detail.insert(command_->detail.begin(), command_->detail.end());
   std::size_t detail_bytes = 0;
   for (const auto& [key, value] : event.detail) {
     check_storable(key);
@@ -267,7 +262,8 @@ void Batch::append(NewEvent event) {
   state->version.value = before ? before->version.value + 1 : 1;
   state->position = next_position_;
   state->recorded_at = now_;
-  state->actor = command_->actor;
+  state->actor = event.actor.empty() ? command_->actor : event.actor;
+  row.reason = event.actor.empty() ? command_->reason : event.reason;
   state->payload = std::move(event.payload);
   row.stream = std::move(event.stream);
   row.type = std::move(event.type);
@@ -275,8 +271,8 @@ void Batch::append(NewEvent event) {
   row.changed_paths = std::move(event.changed_paths);
   row.index_entries = std::move(event.index_entries);
   row.envelope = canonical_envelope(
-      {before_.log_id, state->position, row.stream, state->version, row.type, now_, command_->actor,
-       command_->reason, command_id_, command_->request_id, event.detail,
+      {before_.log_id, state->position, row.stream, state->version, row.type, now_, state->actor,
+       row.reason, command_id_, command_->request_id, event.detail,
        hex(payload_hash(row.salt, state->payload)), before ? hex(before->leaf_hash) : ""});
   state->leaf_hash = leaf_hash(row.envelope);
   row.command = command_;

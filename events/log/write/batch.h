@@ -17,9 +17,6 @@
 
 namespace writ {
 
-/// Prepares on `connection` what a Batch runs. Once a connection.
-void prepare_batch_statements(Connection& connection, const std::vector<StreamKind>& kinds);
-
 /// SQL that begins a transaction and locks the head. Anyone who changes read models and the log in
 /// one transaction must lock the tables first.
 std::string lock_all_sql(const std::vector<StreamKind>& kinds);
@@ -66,6 +63,7 @@ class Batch final : public Reader {
   Latest latest(const StreamName& stream) override;
   LookupRows query(const std::string& sql, const std::vector<std::string>& args) override;
   void stage(std::vector<NewEvent> events) override;
+  Timestamp now() const override { return now_; }
 
  private:
   struct Remembered {

@@ -481,7 +481,7 @@ void Sequencer::ensure_connected() {
   if (connection_ && connection_->usable()) return;
   connection_.reset();
   auto fresh = std::make_unique<Connection>(options_.conninfo);
-  prepare_batch_statements(*fresh, kinds_);
+  prepare_state_query(*fresh);
   prepare_tile_queries(*fresh);
   if (!options_.owns_database && !share_lock_of_writers(*fresh))
     fail(

@@ -11,7 +11,7 @@ namespace writ {
 
 /// Checks whether an append would work now, and changes nothing: this role may write the database,
 /// and the disk has room. With `in_trouble` also whether the log's head can be locked. Returns the
-/// database's clock. Throws as an append does. Needs `prepare_append` on the connection.
+/// database's clock. Throws as an append does.
 Timestamp try_to_write(Connection& connection, const std::vector<StreamKind>& kinds,
                        bool in_trouble);
 
