@@ -319,7 +319,7 @@ Part Compiler::call(const Syntax& syntax, const std::string& name,
   return {std::move(step), {}};
 }
 
-/// Second arguments that are parsed only once: regular expressions and the names of time zones.
+/// Second arguments that are checked at once: regular expressions and the names of time zones.
 OwnedStep Compiler::read_literal(const Syntax& syntax, std::string_view function, OwnedStep step) {
   const Value* const value = step->constant();
   const std::string_view* const text = value == nullptr ? nullptr : value->as<std::string_view>();
@@ -331,12 +331,8 @@ OwnedStep Compiler::read_literal(const Syntax& syntax, std::string_view function
     if (pattern_size_ > kMostPatternSize) fail(syntax, "the regular expressions are too large");
     return constant_step(code_.patterns.emplace_back(std::move(pattern)).get());
   }
-  if (function.starts_with(".get") && !parse_offset(*text)) {
-    std::string file = environment_.read_zone ? environment_.read_zone(*text) : "";
-    if (!zone_offset(file, 0))
-      fail(syntax, "this time zone is not known; write an offset such as +02:00");
-    return constant_step(Checked{Kind::kZone, code_.keep(std::move(file))});
-  }
+  if (function.starts_with(".get") && !zone_offset(*text, 0))
+    fail(syntax, "this time zone is not known; write an offset such as +02:00");
   return step;
 }
 

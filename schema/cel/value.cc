@@ -18,7 +18,6 @@ std::string_view type_name(Kind kind) {
       return "double";
     case Kind::kString:
     case Kind::kPattern:
-    case Kind::kZone:
       return "string";
     case Kind::kBytes:
       return "bytes";

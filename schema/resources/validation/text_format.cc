@@ -1,13 +1,12 @@
 #include "schema/resources/validation/text_format.h"
 
-#include <arpa/inet.h>
 #include <re2/re2.h>
 
-#include <array>
-#include <charconv>
-#include <chrono>
 #include <map>
 #include <string>
+
+#include "schema/text/ip_address.h"
+#include "schema/text/rfc3339.h"
 
 namespace writ {
 namespace {
@@ -16,43 +15,15 @@ bool matches(std::string_view text, const re2::RE2& pattern) {
   return re2::RE2::FullMatch({text.data(), text.size()}, pattern);
 }
 
-bool is_date(std::string_view text) {
-  static const re2::RE2 pattern("([0-9]{4})-([0-9]{2})-([0-9]{2})");
-  int year = 0;
-  unsigned month = 0, day = 0;
-  return re2::RE2::FullMatch({text.data(), text.size()}, pattern, &year, &month, &day) &&
-         std::chrono::year_month_day(std::chrono::year(year), std::chrono::month(month),
-                                     std::chrono::day(day))
-             .ok();
+bool is_date(std::string_view text) { return parse_rfc3339_date(text).has_value(); }
+bool is_date_time(std::string_view text) { return parse_rfc3339(text).has_value(); }
+bool is_ipv4(std::string_view text) {
+  return IpAddress::parse(text).value_or(IpAddress()).size == 4;
 }
-
-/// RFC 3339.
-bool is_date_time(std::string_view text) {
-  static const re2::RE2 pattern(
-      "[Tt]([01][0-9]|2[0-3]):[0-5][0-9]:[0-5][0-9](\\.[0-9]+)?([Zz]|[+-][0-9]{2}:[0-9]{2})");
-  constexpr std::size_t kDateSize = 10;
-  return text.size() > kDateSize && is_date(text.substr(0, kDateSize)) &&
-         matches(text.substr(kDateSize), pattern);
+bool is_ipv6(std::string_view text) {
+  return IpAddress::parse(text).value_or(IpAddress()).size == 16;
 }
-
-bool is_address(int family, std::string_view text) {
-  std::array<unsigned char, sizeof(in6_addr)> address{};
-  return text.size() < INET6_ADDRSTRLEN &&
-         inet_pton(family, std::string(text).c_str(), address.data()) == 1;
-}
-
-bool is_ipv4(std::string_view text) { return is_address(AF_INET, text); }
-bool is_ipv6(std::string_view text) { return is_address(AF_INET6, text); }
-
-bool is_cidr(std::string_view text) {
-  const std::size_t slash = text.find('/');
-  if (slash == std::string_view::npos) return false;
-  const std::string_view address = text.substr(0, slash), bits = text.substr(slash + 1);
-  unsigned count = 0;
-  const auto [end, error] = std::from_chars(bits.data(), bits.data() + bits.size(), count);
-  if (error != std::errc() || end != bits.data() + bits.size()) return false;
-  return (count <= 32 && is_ipv4(address)) || (count <= 128 && is_ipv6(address));
-}
+bool is_cidr(std::string_view text) { return Cidr::parse(text).has_value(); }
 
 bool is_base64(std::string_view text) {
   static const re2::RE2 pattern("(?:[A-Za-z0-9+/]{4})*(?:[A-Za-z0-9+/]{2}==|[A-Za-z0-9+/]{3}=)?");

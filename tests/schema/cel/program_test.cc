@@ -38,7 +38,7 @@ BOOST_AUTO_TEST_CASE(what_could_never_work_is_refused_with_its_place) {
        "line 1, column 1: this text is not a duration such as 1h30m"},
       {"timestamp('2024-02-30T00:00:00Z')",
        "line 1, column 1: this text is not a timestamp such as 2024-02-29T12:00:00Z"},
-      {"timestamp(0).getHours('Europe/Berlin')",
+      {"timestamp(0).getHours('Europe/Atlantis')",
        "line 1, column 23: this time zone is not known; write an offset such as +02:00"},
       {"if", "line 1, column 1: `if` is a reserved word"},
       {"'\xff'", "line 1, column 1: the expression is not UTF-8"},
