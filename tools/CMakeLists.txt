@@ -1,5 +1,3 @@
-find_package(CLI11 2.1 REQUIRED)
-
 # Supervises the private PostgreSQL.
 file(GLOB sources CONFIGURE_DEPENDS postgres/*.cc)
 writ_library(writ_postgres ${sources})
@@ -19,7 +17,7 @@ file(GLOB sources CONFIGURE_DEPENDS operate/*.cc serve/*.cc)
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)
 add_custom_target(writ_commit BYPRODUCTS ${commit} VERBATIM
   COMMAND ${CMAKE_COMMAND} -D OUTPUT=${commit} -D SOURCES=${PROJECT_SOURCE_DIR} -P ${CMAKE_CURRENT_SOURCE_DIR}/serve/commit.cmake)
-writ_library(writ_program command_line.cc ${sources} ${commit})
+writ_library(writ_program command_line.cc run_main.cc ${sources} ${commit})
 add_dependencies(writ_program writ_commit)
 target_compile_definitions(writ_program PRIVATE WRIT_VERSION="${PROJECT_VERSION}")
 # httplib only for its flags: targets that share a precompiled header need the same flags.

@@ -7,17 +7,19 @@
 
 namespace writ {
 
-std::optional<Instant> parse_rfc3339(std::string_view text) {
+std::optional<UnixTime> parse_rfc3339(std::string_view text) {
   // cctz also accepts white space, short fields and leap seconds.
   static const re2::RE2 syntax(
       R"((?i)\d{4}-\d\d-\d\dT\d\d:\d\d:[0-5]\d(?:\.\d+)?(?:Z|[-+]\d\d:\d\d))");
   if (!re2::RE2::FullMatch({text.data(), text.size()}, syntax)) return std::nullopt;
   cctz::time_point<cctz::seconds> time;
-  if (!cctz::parse(text[10] == 'T' ? "%Y-%m-%dT%H:%M:%E*S%Ez" : "%Y-%m-%dt%H:%M:%E*S%Ez",
-                   std::string(text), cctz::utc_time_zone(), &time))
+  std::string upper(text);
+  upper[10] = 'T';
+  if (upper.back() == 'z') upper.back() = 'Z';
+  if (!cctz::parse("%Y-%m-%dT%H:%M:%E*S%Ez", upper, cctz::utc_time_zone(), &time))
     return std::nullopt;
   // Read separately, because a time point in nanoseconds spans only 584 years.
-  Instant instant{time.time_since_epoch().count()};
+  UnixTime instant{time.time_since_epoch().count()};
   constexpr std::size_t kDot = 19;
   std::int32_t unit = text[kDot] == '.' ? 100'000'000 : 0;
   for (std::size_t i = kDot + 1; unit > 0 && is_digit(text[i]); ++i, unit /= 10)
@@ -25,7 +27,7 @@ std::optional<Instant> parse_rfc3339(std::string_view text) {
   return instant;
 }
 
-std::optional<Instant> parse_rfc3339_date(std::string_view text) {
+std::optional<UnixTime> parse_rfc3339_date(std::string_view text) {
   return parse_rfc3339(std::string(text) + "T00:00:00Z");
 }
 

@@ -8,10 +8,30 @@
 #include "service/settings/write_decision.h"
 
 namespace writ {
+namespace {
+
+std::vector<Definition>& custom_types() {
+  static std::vector<Definition> types;
+  return types;
+}
+
+}  // namespace
+
+void set_custom_types(std::vector<Definition> types) {
+  for (Definition& type : types)
+    if (type.declaration.is_null()) complete(&type);
+  custom_types() = std::move(types);
+}
+
+std::vector<Definition> compiled_types() {
+  std::vector<Definition> types = types_in_code();
+  types.insert(types.end(), custom_types().begin(), custom_types().end());
+  return types;
+}
 
 const std::vector<StreamKind>& stream_kinds() {
   static const std::vector<StreamKind> kinds = {
-      settings_kind(),   resource_kind(types_in_code()),
+      settings_kind(),   resource_kind(compiled_types()),
       definition_kind(), log_kind(),
       erasure_kind(),    policy_streams({}),
   };

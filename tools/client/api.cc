@@ -8,6 +8,7 @@
 #include <iostream>
 #include <random>
 #include <string_view>
+#include <utility>
 
 #include "google/rpc/error_details.pb.h"
 #include "schema/json/protojson.h"
@@ -357,6 +358,40 @@ Api::Answer Api::send_json(const std::string& method, const std::string& path,
   httplib::Response result = connection_->send(http, method != "GET");
   Connection::show_warnings(result);
   return {result.status, std::move(result.body)};
+}
+
+Api::Answer Api::get_lines(const std::string& path,
+                           const std::function<bool(const std::string&)>& take) {
+  constexpr std::chrono::seconds kTwoBookmarks{130};
+  constexpr std::size_t kMaxLineBytes = 64 << 20;
+  Answer answer{0, ""};
+  bool wanted = true;
+  std::exception_ptr failure;  // httplib is not exception-safe
+  const auto on_head = [&](const httplib::Response& head) {
+    answer.status = head.status;
+    return true;
+  };
+  const auto on_data = [&](const char* data, std::size_t size) {
+    try {
+      for (std::size_t i = 0; i < size && wanted; ++i) {
+        if (data[i] != '\n' || answer.status != kOk)
+          answer.body += data[i];
+        else if (!answer.body.empty())
+          wanted = take(std::exchange(answer.body, ""));
+      }
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    return wanted && !failure && answer.body.size() <= kMaxLineBytes;
+  };
+  httplib::Client& http = connection_->client;
+  http.set_read_timeout(kTwoBookmarks);
+  const httplib::Result result =
+      http.Get(connection_->prefix + path, connection_->headers, on_head, on_data);
+  http.set_read_timeout(kAnswerTime);
+  if (failure) std::rethrow_exception(failure);
+  if (wanted && !result) connection_->fail(false, result.error());
+  return answer;
 }
 
 void Api::stream(const pb::Message& request, pb::Message* response,

@@ -107,6 +107,9 @@ class Api {
   };
   /// The same for a part of the API that is not a protobuf service: sends JSON, "" for nothing.
   Answer send_json(const std::string& method, const std::string& path, const std::string& body);
+  /// Passes each line of a streamed GET to `take`, until that returns false. The result has a body
+  /// only if its status is not 200. Throws what `take` throws, ConnectionLost and Unreachable.
+  Answer get_lines(const std::string& path, const std::function<bool(const std::string&)>& take);
 
   /// Ends a waiting call as if its connection were lost. Safe from any thread.
   void stop();

@@ -6,8 +6,8 @@
 #include <memory>
 
 #include "events/log/integrity/continuity.h"
+#include "service/app/kinds.h"
 #include "service/app/server.h"
-#include "service/resources/types.h"
 #include "tools/operate/checkpoint_file.h"
 #include "tools/operate/database.h"
 #include "tools/operate/definitions.h"
@@ -59,7 +59,7 @@ ServerHost server_host(const ServeOptions& options, const ServiceDatabase& datab
   host.commit = kCommit;
   host.open_signer = [&](const std::string& serving) { return open_signer(options, serving, log); };
   host.load_definitions = [&] {
-    return load_definitions(options.definitions, types_in_code(), to_warn(log));
+    return load_definitions(options.definitions, compiled_types(), to_warn(log));
   };
   host.load_limits = [&] { return load_limits(options.limits); };
   host.wait_for_stop = [&] {

@@ -33,7 +33,7 @@ BOOST_AUTO_TEST_CASE(schemas_and_rules_accept_the_same_times) {
 }
 
 BOOST_AUTO_TEST_CASE(fractions_count_forward_before_1970_too) {
-  const Instant time = parse_rfc3339("1970-01-01T00:59:59.25+01:00").value();
+  const UnixTime time = parse_rfc3339("1970-01-01T00:59:59.25+01:00").value();
   BOOST_TEST(time.seconds == -1);
   BOOST_TEST(time.nanos == 250'000'000);
   BOOST_TEST(format_utc_second(time.seconds) == "1969-12-31T23:59:59");
