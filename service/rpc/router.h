@@ -133,6 +133,18 @@ class Router {
               });
   }
 
+  /// The same for a handler that returns the encoded response, such as from a cache.
+  template <class Request, class Response>
+  void unary_encoded(const google::protobuf::MethodDescriptor* method,
+                     std::function<std::string(const RequestContext&, Request&, Codec)> handler) {
+    add_unary(method, false, Request::default_instance(), Response::default_instance(),
+              [handler = std::move(handler)](const RequestContext& context,
+                                             google::protobuf::Message& request,
+                                             const MessageSink& answer) {
+                answer.send(handler(context, static_cast<Request&>(request), answer.codec));
+              });
+  }
+
   /// Serves a server-streaming method: `void handler(const RequestContext&, const Request&,
   /// MessageStream<Response>&)`. The stream ends when the handler returns, or with the ConnectError
   /// it throws.

@@ -219,10 +219,11 @@ void answer_message(const RpcMethod& method, const RouterOptions& options, const
   google::protobuf::Arena arena;
   google::protobuf::Message* const message = method.request->New(&arena);
   bytes.decode(wire.codec, context, message);
-  method.unary(context, *message, [&](const google::protobuf::Message& answer) {
+  const auto send = [&](std::string encoded) {
     if (method.no_side_effects) context.keep_going();
-    out.send(answer);
-  });
+    out.send_encoded(std::move(encoded));
+  };
+  method.unary(context, *message, {wire.codec, std::ref(send)});
 }
 
 // Answers each message when it has arrived, until the caller has no more, or sends nothing for

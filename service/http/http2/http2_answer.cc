@@ -33,7 +33,7 @@ void Http2Answer::make() {
 }
 
 void Http2Answer::set(HttpResponse response) {
-  if (response.trailers.empty())
+  if (response.trailers.empty() && response.status != 304)
     response.set_header("Content-Length", std::to_string(response.body.size()));
   set_head(response);
   const std::lock_guard lock(mutex_);

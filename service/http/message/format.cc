@@ -11,6 +11,7 @@ namespace {
 constexpr std::pair<int, std::string_view> kReasons[] = {
     {200, "OK"},
     {201, "Created"},
+    {304, "Not Modified"},
     {400, "Bad Request"},
     {401, "Unauthorized"},
     {403, "Forbidden"},
@@ -74,7 +75,8 @@ void append_one_line(std::string_view value, std::string* out) {
 
 void append_answer(const HttpResponse& response, const ResponseFraming& form, std::string* out) {
   append_head(response, form, out);
-  append_header("Content-Length", std::to_string(response.body.size()), out);
+  if (response.status != 304)
+    append_header("Content-Length", std::to_string(response.body.size()), out);
   out->append("\r\n");
   if (!form.head_only) out->append(response.body);
 }
