@@ -41,14 +41,17 @@ Socket::~Socket() {
   close(fd_);
 }
 
-TlsSession::Handshake Socket::begin_tls(SSL_CTX& context, std::timed_mutex& turn,
-                                        Deadline deadline) {
+TlsSession::Handshake Socket::begin_tls(SSL_CTX& context, std::timed_mutex& turn, Deadline deadline,
+                                        const std::function<bool(bool)>& go_on) {
   using Handshake = TlsSession::Handshake;
   tls_ = std::make_unique<TlsSession>(context, fd_);
   Handshake handshake = Handshake::kWaits;
   short events = POLLIN;
   while (handshake == Handshake::kWaits) {
-    if (!wait_for(events, deadline)) return Handshake::kFailed;
+    const bool ready =
+        wait_for(events, std::min(deadline, steady_clock::now() + milliseconds(250)));
+    if (!go_on(ready) || steady_clock::now() >= deadline) return Handshake::kFailed;
+    if (!ready) continue;
     const std::unique_lock lock(turn, deadline);
     if (!lock) return Handshake::kFailed;
     handshake = tls_->shake_hands(&events);

@@ -28,7 +28,9 @@ class Socket {
   /// Starts TLS. Returns when the handshake is done or has failed: kFailed also when it is late.
   /// Holds `turn` while it computes, but not while it waits for the client. After kPlainHttp the
   /// socket is plain again, for an answer that explains the error.
-  TlsSession::Handshake begin_tls(SSL_CTX& context, std::timed_mutex& turn, Deadline deadline);
+  /// `go_on` is asked before each step and four times a second; false fails the handshake.
+  TlsSession::Handshake begin_tls(SSL_CTX& context, std::timed_mutex& turn, Deadline deadline,
+                                  const std::function<bool(bool readable)>& go_on);
   bool speaks_tls() const { return tls_ != nullptr; }
 
   /// To poll for the `events` of a Transfer, together with other files.

@@ -24,8 +24,6 @@ constexpr milliseconds kPatience{20'000};
 
 }  // namespace
 
-int busy_status() { return over_tls() ? 0 : 503; }
-
 std::string RawAnswer::header(std::string_view name) const {
   for (const auto& [key, value] : headers) {
     if (equals_ignore_case(key, name)) return value;
