@@ -37,4 +37,4 @@ add_custom_command(
 writ_library(writ_service ${sources} ${console_pages} ${descriptors}.cc SPLIT audit resources)
 # An object of its own, so that a program can link its own types_in_code instead.
 set_source_files_properties(resources/types.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-target_link_libraries(writ_service PUBLIC writ_connect writ_outbound writ_projections PkgConfig::PROMETHEUS)
+target_link_libraries(writ_service PUBLIC writ_connect writ_outbound writ_projections PkgConfig::PROMETHEUS PRIVATE PkgConfig::CJOSE)

@@ -25,14 +25,16 @@ ROOMS = {
         "http/admission http/tls", "http/message", "http/net", "http/http1 http/http2", "http",
         "rpc",
         "api outbound",
+        "oidc",
         "identity",
+        "access",
         "settings",
         "resources", "resources/write", "resources/registry resources/lifecycle resources/read", "resources/api",
         "audit",
-        "runs admin monitoring console openapi",
+        "access/api runs admin monitoring console openapi",
         "app",
     ],
-    "tools": ["terminal postgres", "client", "client/commands", "operate", "serve", ".", "bench"],
+    "tools": ["terminal postgres", "client", "client/access client/commands", "operate", "serve", ".", "bench"],
 }
 # Includes and names of libraries that only some folders may use.
 CONFINED = [

@@ -10,6 +10,7 @@ if(PQXX_VERSION VERSION_GREATER_EQUAL 7)
   # The API that libpqxx 6.4 and 7 share is deprecated in 7, and row counts are signed there.
   target_compile_options(PkgConfig::PQXX INTERFACE -Wno-deprecated-declarations -Wno-sign-compare)
 endif()
+pkg_check_modules(CJOSE REQUIRED IMPORTED_TARGET cjose)
 pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib)
 pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
 pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
