@@ -2,11 +2,14 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/client/access/grants.h"
+#include "tools/client/access/login.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/commands/completion.h"
 #include "tools/client/options.h"
 #include "tools/operate/accept_log.h"
 #include "tools/operate/check.h"
+#include "tools/operate/confirm_access.h"
 #include "tools/operate/delete_data.h"
 #include "tools/operate/erase.h"
 #include "tools/operate/export.h"
@@ -27,14 +30,32 @@ namespace {
 
 /// The commands with their own options: one line each, in the order of --help.
 constexpr void (*kCommands[])(CommandSet&) = {
-    add_accept_log_command, add_check_command,         client::add_get,
-    client::add_scopes,     client::add_set,           client::add_edit,
-    client::add_log,        client::add_blame,         client::add_diff,
-    client::add_undo,       client::add_revert,        client::add_watch,
-    client::add_apply,      client::add_checkpoint,    client::add_proof,
-    add_token_command,      add_rebuild_command,       add_verify_command,
-    add_export_command,     add_verify_export_command, add_verify_proof_command,
-    add_erase_command,      add_delete_data_command,
+    add_accept_log_command,
+    add_check_command,
+    client::add_get,
+    client::add_scopes,
+    client::add_set,
+    client::add_edit,
+    client::add_log,
+    client::add_blame,
+    client::add_diff,
+    client::add_undo,
+    client::add_revert,
+    client::add_watch,
+    client::add_apply,
+    client::add_checkpoint,
+    client::add_proof,
+    client::add_login,
+    client::add_grants,
+    add_token_command,
+    add_confirm_access_command,
+    add_rebuild_command,
+    add_verify_command,
+    add_export_command,
+    add_verify_export_command,
+    add_verify_proof_command,
+    add_erase_command,
+    add_delete_data_command,
 };
 
 constexpr char kAbout[] =
@@ -60,7 +81,7 @@ constexpr char kExamples[] = R"(Examples:
 
 Every option of `serve`, `rebuild` and `verify` can be given as an environment variable instead: --data-dir is
 WRIT_DATA_DIR, --allow-anonymous is WRIT_ALLOW_ANONYMOUS=true. A flag wins over the environment.
-The client commands find the server by --url or WRIT_URL, and send the token in WRIT_TOKEN.
+The client commands find the server by --url or WRIT_URL, and send the token in WRIT_TOKEN or that of `writ login`.
 
 Exit codes:
   0  done; `serve` was told to stop (SIGTERM, Ctrl-C) and stopped cleanly

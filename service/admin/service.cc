@@ -254,6 +254,7 @@ admin::v1::EraseResponse erase(const AdminSources& sources, const RequestContext
                          !index_comes_along(sources, context)};
   command.bytes = kErasureBytes;
   command.actor = context.caller.name;
+  command.detail = context.caller.attribution();
   command.reason = reason;
   command.request_id = context.request_id;
   command.idempotency_key = context.idempotency_key;

@@ -1,4 +1,6 @@
 #include "service/app/kinds.h"
+#include "service/access/events.h"
+#include "service/access/kind.h"
 
 #include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
@@ -31,9 +33,13 @@ std::vector<Definition> compiled_types() {
 
 const std::vector<StreamKind>& stream_kinds() {
   static const std::vector<StreamKind> kinds = {
-      settings_kind(),   resource_kind(compiled_types()),
-      definition_kind(), log_kind(),
-      erasure_kind(),    policy_streams({}),
+      settings_kind(),
+      resource_kind(compiled_types()),
+      definition_kind(),
+      log_kind(),
+      erasure_kind(),
+      access_kind(),
+      policy_streams({principal_family(), restore_family()}),
   };
   return kinds;
 }

@@ -130,7 +130,14 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
       feed(serving, stream_kinds(), follower),
       probe(serving),
       check(continuous_check(options, serving, log)),
-      authenticator(options.identity, to_warn(log)),
+      directory({.conninfo = serving,
+                 .is_head =
+                     [this](Position known) {
+                       return newest.state->ask().after == known && newest.events.is_alone();
+                     },
+                 .warn = to_warn(log)}),
+      authenticator(options.identity, directory, to_warn(log)),
+      file_recorder(sequencer, authenticator, directory, to_warn(log)),
       tokens_recorder(record_tokens(serving, authenticator)),
       admin{serving, sequencer, checkpoints, audit_pool, changed_paths, stream_kinds()},
       proofs(proof_sources(options, audit_pool, checkpoints, authenticator)),

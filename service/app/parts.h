@@ -11,6 +11,7 @@
 #include "projections/changes/leaf_origins.h"
 #include "projections/replay/continuous_check.h"
 #include "projections/settings/reader.h"
+#include "service/access/file_recorder.h"
 #include "service/admin/service.h"
 #include "service/app/operator_log.h"
 #include "service/app/options.h"
@@ -68,7 +69,9 @@ struct Parts {
   std::atomic<bool> stopping = false;
   DatabaseProbe probe;
   const std::unique_ptr<ContinuousCheck> check;
+  AccessDirectory directory;
   const Authenticator authenticator;
+  TokenFileRecorder file_recorder;
   const std::jthread tokens_recorder;
   const AdminSources admin;
   const ProofSources proofs;

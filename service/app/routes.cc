@@ -2,11 +2,13 @@
 
 #include <algorithm>
 #include "schema/json/protojson.h"
+#include "service/access/api/service.h"
 #include "service/api/error_translation.h"
 #include "service/app/kinds.h"
 #include "service/console/service.h"
 #include "service/identity/method_access.h"
 #include "service/identity/service.h"
+#include "service/oidc/sign_in.h"
 #include "service/openapi/document.h"
 #include "service/resources/api/http.h"
 #include "service/rpc/reflection.h"
@@ -66,6 +68,9 @@ void register_parts(Router& router, Parts& parts, const Front& front) {
   register_settings_service(router, parts.settings);
   register_scope_service(router, parts.newest.pool);
   register_identity_service(router, parts.authenticator);
+  register_access_service(router, {parts.sequencer, parts.audit_pool, parts.authenticator,
+                                   parts.directory, parts.file_recorder});
+  register_sign_in(router, parts.authenticator.oidc());
   register_resources(
       router, {parts.resources, parts.newest.pool, parts.follower, parts.type_feed,
                [&](const HttpRequest& request) { return parts.authenticator.identify(request); }});

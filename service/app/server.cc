@@ -70,6 +70,10 @@ void run_server(const ServerOptions& options, const ServerHost& host, Front& fro
   check_types(options, parts.resources, log);
   Router router(router_options(options, host, parts.authenticator, log));
   register_parts(router, parts, front);
+  if (options.log_level == "trace")
+    for (const std::string& route : router.routes()) log.tell("route " + route);
+  if (parts.authenticator.oidc() != nullptr)
+    log.tell("accepting JWTs of " + options.identity.oidc.issuer);
   const Routed routed(front, router);
   std::string urls;
   for (const ListenAddress& address : front.server.addresses())

@@ -29,6 +29,14 @@ constexpr std::array kAccess = {
     MethodAccess{"writ.settings.v1.ScopeService.ListScopes", Role::kViewer, "", Where::kAnywhere},
     MethodAccess{"writ.settings.v1.ScopeService.PreviewChange", Role::kEditor, "key"},
     MethodAccess{"writ.identity.v1.IdentityService.WhoAmI", Role::kViewer, "", Where::kAnywhere},
+    MethodAccess{"writ.identity.v1.AccessService.GrantRole", Role::kAdmin, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.RevokeRole", Role::kAdmin, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.CreateToken", Role::kAdmin, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.RevokeToken", Role::kAdmin, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.RecordTokenFile", Role::kAdmin, "",
+                 Where::kEverywhere},
+    MethodAccess{"writ.identity.v1.AccessService.ListPrincipals", Role::kAuditor, "",
+                 Where::kAccess},
     MethodAccess{"writ.apply.v1.ApplyService.ApplyRun", Role::kViewer, "key"},
     MethodAccess{"writ.audit.v1.AuditService.ListChanges", Role::kAuditor, "filter.key"},
     MethodAccess{"writ.audit.v1.AuditService.GetSettingsAt", Role::kAuditor, "key"},
@@ -169,6 +177,11 @@ AccessCheck access_to(const google::protobuf::MethodDescriptor& method) {
     case Where::kAnywhere:
       return [role](const RequestContext& context, const Message&) {
         if (!context.caller.may_anywhere(role)) deny(context.caller, role, "any scope");
+      };
+    case Where::kAccess:
+      return [role](const RequestContext& context, const Message&) {
+        require_all_instances(context.caller);
+        if (!context.caller.may_anywhere(role)) deny(context.caller, role, "the scope concerned");
       };
     case Where::kEverywhere:
       return [role](const RequestContext& context, const Message&) {

@@ -14,8 +14,9 @@
 #include "events/random.h"
 #include "events/sha256.h"
 #include "schema/json/protojson.h"
-#include "schema/text/base64.h"
 #include "service/api/proto_time.h"
+#include "service/identity/principal.h"
+#include "service/oidc/oauth.h"
 #include "writ/identity/v1/tokens.pb.h"
 
 namespace writ {
@@ -66,6 +67,13 @@ Token from_message(const identity::v1::Token& message) {
   token.created = from_proto(message.created(), "created");
   if (message.has_expires()) token.expires = from_proto(message.expires(), "expires");
   if (!message.instance().empty()) token.caller.instance = message.instance();
+  token.caller.expires = token.expires;
+  token.caller.credential = credential_id(
+      token.secret_sha256.empty() ? message.name() + " " + format_timestamp(token.created)
+                                  : token.secret_sha256);
+  token.caller.principal = token.caller.person = kFilePrincipal + token.caller.credential;
+  token.caller.person_name = message.name();
+  token.caller.is_person = message.person();
   return token;
 }
 
@@ -78,6 +86,7 @@ identity::v1::Token to_message(const Token& token) {
   *message.mutable_created() = to_proto(token.created);
   if (token.expires) *message.mutable_expires() = to_proto(*token.expires);
   message.set_instance(token.caller.instance);
+  message.set_person(token.caller.is_person);
   return message;
 }
 
@@ -135,10 +144,7 @@ void replace(const std::filesystem::path& file, const std::string& text) {
 }  // namespace
 
 std::string new_secret() {
-  std::string secret(kSecretPrefix);
-  for (const char c : encode_base64(random_bytes(kSecretBytes)))
-    if (c != '=') secret += c == '+' ? '-' : c == '/' ? '_' : c;
-  return secret;
+  return std::string(kSecretPrefix) + encode_base64url(random_bytes(kSecretBytes));
 }
 
 std::string secret_hash(std::string_view secret) { return std::string(bytes_of(sha256(secret))); }

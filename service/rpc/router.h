@@ -42,7 +42,7 @@ struct RouterOptions {
   std::vector<std::string> allowed_origins;
 
   /// Returns the caller, or throws ConnectError (unauthenticated). By default everybody is
-  /// anonymous and has all rights. Called again every second while a stream runs.
+  /// anonymous and has all rights. Called again four times a second while a stream runs.
   std::function<Caller(const HttpRequest&)> identify = [](const HttpRequest&) {
     return anonymous_caller();
   };
@@ -162,6 +162,8 @@ class Router {
         });
   }
 
+  /// Every registered path and prefix.
+  std::vector<std::string> routes() const;
   /// The full names of the registered services.
   std::vector<std::string> services() const;
   /// The files that declare them and what these import, imports first.

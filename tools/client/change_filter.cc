@@ -84,11 +84,14 @@ void ChangeTable::add(const audit::v1::Change& change) {
   if (what.empty() && !change.has_key()) what.push_back(printable(change.type()));
   if (what.empty()) what.push_back({"(changed nothing)", Colour::kDim});
   for (const auto& [name, value] : change.detail())
-    what.push_back({printable(name) + ": " + printable(value), Colour::kDim});
+    if (name != "principal")
+      what.push_back({printable(name) + ": " + printable(value), Colour::kDim});
   if (!change.reason().empty()) what.push_back({quote(change.reason()), Colour::kBold});
-  const std::string about = change.has_key()             ? scope_name(change.key())
-                            : !change.resource().empty() ? printable(change.resource())
-                                                         : "(the log)";
+  const std::string about =
+      change.has_key()             ? scope_name(change.key())
+      : !change.resource().empty() ? printable(change.resource())
+      : change.type().starts_with("role.") || change.type().starts_with("token.") ? "(access)"
+                                                                                  : "(the log)";
   std::vector<Table::Cell> row = {std::to_string(change.position()), time_text(change.time()),
                                   printable(change.actor()),         about,
                                   std::to_string(change.version()),  what.front()};

@@ -6,6 +6,7 @@
 
 #include "service/rpc/cors.h"
 #include "service/rpc/message_bytes.h"
+#include "tools/serve/oidc_options.h"
 #include "tools/terminal/option_checks.h"
 
 namespace writ {
@@ -223,6 +224,9 @@ std::string trouble_with(const ServeOptions& options) {
            "half of the memory";
   const IdentityOptions& identity = options.identity;
   if (std::string why = token_file_trouble(options.callers, identity); !why.empty()) return why;
+  if (std::string why = oidc_options_error(identity.oidc); !why.empty()) return why;
+  if (options.allow_anonymous && !identity.oidc.issuer.empty())
+    return "--allow-anonymous cannot be combined with --oidc-issuer; leave one out";
   if (identity.has_authentication()) {
     if (options.allow_anonymous)
       return "--allow-anonymous is for a server without tokens, and here is " +

@@ -29,6 +29,7 @@ struct Needs {
 
 const std::string kAudit = "writ.audit.v1.AuditService/";
 const std::string kAdmin = "writ.admin.v1.AdminService/";  // on `*` only
+const std::string kAccessApi = "writ.identity.v1.AccessService/";
 const std::string kSettings = "flyteidl2.settings.SettingsService/";
 
 const std::vector<Needs> kNeeds = {
@@ -53,6 +54,13 @@ const std::vector<Needs> kNeeds = {
     {kAudit + "GetConsistencyProof", "auditor", "{}"},
     {"writ.apply.v1.ApplyService/ApplyRun", "viewer", R"({"key":%KEY%})"},
     {kAudit + "GetEvent", "auditor", R"({"position":"%POSITION%"})"},
+    // Invalid requests; tests/identity/matrix_test.py has the scopes.
+    {kAccessApi + "GrantRole", "admin", "{}"},
+    {kAccessApi + "RevokeRole", "admin", "{}"},
+    {kAccessApi + "CreateToken", "admin", "{}"},
+    {kAccessApi + "RevokeToken", "admin", "{}"},
+    {kAccessApi + "RecordTokenFile", "admin", R"({"unknown":1})"},
+    {kAccessApi + "ListPrincipals", "auditor", R"({"role":"none"})"},
     {kAdmin + "Rebuild", "admin", R"({"projection":"settings"})"},
     {kAdmin + "Verify", "auditor", "{}"},
     {kAdmin + "Export", "auditor", "{}"},
@@ -161,7 +169,9 @@ BOOST_FIXTURE_TEST_CASE(is_so_for_every_method_and_role_inside_and_outside_its_s
           const bool keyless = request == needs.request;
           const bool allowed =
               rank(role) >= rank(needs.role) &&
-              (needs.method.starts_with(kAdmin) ? held.scope == "*" : in_scope || keyless);
+              (needs.method.starts_with(kAdmin) || needs.method.ends_with("/RecordTokenFile")
+                   ? held.scope == "*"
+                   : in_scope || keyless);
           const std::string code = code_of(client, needs.method, request);
           BOOST_TEST((code != "permission_denied") == allowed, role << " on " << held.scope << ": "
                                                                     << needs.method << request

@@ -53,14 +53,14 @@ const std::vector<Planted> kPlanted = {
     // A value of the instance that the project has always hidden.
     {"queue-h"},
     {"why-h"},
-    {"boss-h"},
+    {"boss-h", {}, "ListPrincipals"},  // which names whoever may change the project
     {"queue-now", {}, "GetSettingsForEdit"},
     // Another domain's project, and what was done to the log itself.
     {"layoffs"},
     {"queue-c"},
     {"why-c"},
-    {"boss-c"},
-    {"eraser"},
+    {"boss-c", {}, "ListPrincipals"},
+    {"eraser", {}, "ListPrincipals"},
     {"why-erased"},
 };
 
@@ -168,6 +168,12 @@ const std::multimap<std::string, std::string> kAsked = {
     {kAuditApi + "GetCheckpoint", "{}"},
     {kAuditApi + "GetInclusionProof", R"({"position":"%N%"})"},
     {kAuditApi + "GetConsistencyProof", R"({"fromSize":"%N%"})"},
+    {"writ.identity.v1.AccessService/GrantRole", "{}"},
+    {"writ.identity.v1.AccessService/RevokeRole", "{}"},
+    {"writ.identity.v1.AccessService/CreateToken", "{}"},
+    {"writ.identity.v1.AccessService/RevokeToken", "{}"},
+    {"writ.identity.v1.AccessService/RecordTokenFile", R"({"unknown":1})"},
+    {"writ.identity.v1.AccessService/ListPrincipals", R"({"scope":"prod/x","at":%AT%})"},
     {kAdminApi + "Rebuild", R"({"projection":"settings"})"},
     {kAdminApi + "Verify", "{}"},
     {kAdminApi + "Export", "{}"},
