@@ -37,19 +37,6 @@ pb::Value default_of(const pb::FieldDescriptor& field) {
   return value;
 }
 
-LeafValue value_of(const Leaf& leaf) {
-  LeafValue out;
-  out.set_state(static_cast<flyteidl2::settings::SettingState>(leaf.state()));
-  if (!leaf.has_value() || leaf.shape.is_string_map()) return out;
-  pb::Struct whole;
-  if (read_json(write_json(*leaf.message), &whole, JsonMode::kStored).error)
-    throw std::logic_error("a setting has no JSON form: " + leaf.path);
-  const auto found = whole.fields().find(leaf.shape.value->json_name());
-  *out.mutable_value() =
-      found != whole.fields().end() ? found->second : default_of(*leaf.shape.value);
-  return out;
-}
-
 void add_entries(const Leaf& leaf, std::vector<LeafEntry>& out) {
   const auto& map = static_cast<const flyteidl2::settings::StringMap&>(
       leaf.message->GetReflection()->GetMessage(*leaf.message, leaf.shape.value));
@@ -90,6 +77,24 @@ std::string meant(const std::string& path, const std::vector<std::string>& names
 
 }  // namespace
 
+LeafValue describe_leaf(const Leaf& leaf) {
+  LeafValue out;
+  out.set_state(static_cast<flyteidl2::settings::SettingState>(leaf.state()));
+  if (!leaf.has_value() || leaf.shape.is_string_map()) return out;
+  if (leaf.shape.value->type() == pb::FieldDescriptor::TYPE_STRING) {
+    out.mutable_value()->set_string_value(
+        leaf.message->GetReflection()->GetString(*leaf.message, leaf.shape.value));
+    return out;
+  }
+  pb::Struct whole;
+  if (read_json(write_json(*leaf.message), &whole, JsonMode::kStored).error)
+    throw std::logic_error("a setting has no JSON form: " + leaf.path);
+  const auto found = whole.fields().find(leaf.shape.value->json_name());
+  *out.mutable_value() =
+      found != whole.fields().end() ? found->second : default_of(*leaf.shape.value);
+  return out;
+}
+
 void omit_large_value(LeafValue* value) {
   const pb::Value& whole = value->value();
   const std::size_t bytes =
@@ -108,7 +113,7 @@ std::vector<LeafEntry> leaf_entries(const flyteidl2::settings::Settings& setting
   std::vector<LeafEntry> entries;
   for_each_leaf(settings, [&](const Leaf& leaf) {
     if (leaf.state() == SETTING_STATE_INHERIT) return;
-    entries.push_back({leaf.path, leaf.path, value_of(leaf)});
+    entries.push_back({leaf.path, leaf.path, describe_leaf(leaf)});
     if (leaf.shape.is_string_map() && leaf.has_value()) add_entries(leaf, entries);
   });
   return entries;

@@ -6,6 +6,7 @@
 
 #include "flyteidl2/settings/settings_definition.pb.h"
 #include "writ/audit/v1/audit.pb.h"
+#include "schema/settings/leaf.h"
 
 namespace writ {
 
@@ -18,6 +19,9 @@ struct LeafEntry {
   audit::v1::LeafValue value;
 };
 std::vector<LeafEntry> leaf_entries(const flyteidl2::settings::Settings& settings);
+
+/// The state of a leaf and, unless it is a map, its value.
+audit::v1::LeafValue describe_leaf(const Leaf& leaf);
 
 /// Replaces a value of more than 4 KiB by its size.
 void omit_large_value(audit::v1::LeafValue* value);
