@@ -46,6 +46,7 @@ struct EventMetadata {
   std::string reason;
   std::string request_id;
   std::string command_id;  ///< UUID, shared by all events of one command.
+  std::map<std::string, std::string> detail = {};
 };
 
 /// One event as the log keeps it.

@@ -31,6 +31,7 @@ ROOMS = {
         "settings",
         "resources", "resources/write", "resources/registry resources/lifecycle resources/read", "resources/api",
         "audit",
+        "guards",
         "access/api runs admin monitoring console openapi",
         "app",
     ],

@@ -3,6 +3,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "projections/settings/guards.h"
 #include "projections/settings/table.h"
 
 namespace writ {
@@ -11,6 +12,9 @@ namespace {
 constexpr std::size_t kMostReads = 32;  // in one query: leaves some of a crowd to the other queries
 
 std::string stream_of(const std::string& key) { return std::string(kSettingsStreamPrefix) + key; }
+std::string guard_stream_of(const std::string& key) {
+  return std::string(kGuardStreamPrefix) + key;
+}
 
 std::shared_ptr<const StoredSettings> parse(ParsedRows& parsed, const std::string& key,
                                             const Latest& latest) {
@@ -19,22 +23,60 @@ std::shared_ptr<const StoredSettings> parse(ParsedRows& parsed, const std::strin
 
 }  // namespace
 
+SettingsReader::Resolved SettingsReader::chain(const ScopeKey& key,
+                                               std::chrono::steady_clock::time_point deadline) {
+  std::vector<std::string> keys;
+  for (const ScopeKey& level : key.levels()) keys.push_back(level.storage_key());
+  Found found = fetch(keys, deadline);
+  ChainState scopes(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i)
+    scopes[i] = {std::move(found.stored[i]), std::move(found.guards[i])};
+  return {chains_.find(scopes, wall_clock()), found.head};
+}
+
+void SettingsReader::forget() {
+  parsed_events_->forget();
+  chains_.forget();
+}
+
+void MemoryReader::forget() {
+  SettingsReader::forget();
+  table_.forget();
+}
+
+void TableReader::forget() {
+  SettingsReader::forget();
+  parsed_.forget();
+}
+
 SettingsReader::Found MemoryReader::fetch(const std::vector<std::string>& keys,
                                           std::chrono::steady_clock::time_point deadline) {
   std::vector<std::string> streams;
-  streams.reserve(keys.size());
-  for (const std::string& key : keys) streams.push_back(stream_of(key));
+  streams.reserve(2 * keys.size());
+  for (const std::string& key : keys) {
+    streams.push_back(stream_of(key));
+    streams.push_back(guard_stream_of(key));
+  }
+  if (const std::vector<std::string> missing = state_->missing(streams); !missing.empty()) {
+    warmer_.warm(missing);
+    return table_.fetch(keys, deadline);
+  }
   const LogState::Found read = reader_.read(streams, deadline);
   Found found{{}, read.head};
-  found.stored.reserve(keys.size());
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    found.stored.push_back(parse(parsed_, keys[i], read.latest[i]));
+  found.stored.resize(keys.size());
+  found.guards.resize(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    found.stored[i] = parse(*parsed_events(), keys[i], read.latest[2 * i]);
+    if (const Latest& guard = read.latest[2 * i + 1])
+      found.guards[i] =
+          parsed_events()->parse_guard(streams[2 * i + 1], guard->version.value, guard->payload);
+  }
   return found;
 }
 
 std::shared_ptr<const StoredSettings> MemoryReader::recall(const std::string& key) {
   const auto known = state_->find({stream_of(key)});
-  return known ? parse(parsed_, key, known->latest.front()) : nullptr;
+  return known ? parse(*parsed_events(), key, known->latest.front()) : nullptr;
 }
 
 struct TableReader::Question : SharedQueries::Question {
@@ -67,17 +109,23 @@ void TableReader::run(const SharedQueries::Questions& questions,
   const SettingsAtHead read = pool_.read(deadline, [&](Connection& connection) {
     return fetch_settings(connection, {keys.begin(), keys.end()});
   });
-  std::unordered_map<std::string, const SettingsRow*> rows;
+  std::unordered_map<std::string, const SettingsRow*> rows, guards;
+  for (const SettingsRow& row : read.guards) guards[row.key] = &row;
   for (const SettingsRow& row : read.rows) rows[row.key] = &row;
   for (const auto& one : questions) {
     auto& question = static_cast<Question&>(*one);
     question.found.head = read.head;
     for (const std::string& key : question.keys) {
-      const auto row = rows.find(key);
+      const auto row = rows.find(key), guard = guards.find(key);
       try {
         question.found.stored.push_back(
             row == rows.end() ? nullptr
                               : parsed_.parse(key, row->second->version, row->second->data));
+        question.found.guards.push_back(guard == guards.end()
+                                            ? nullptr
+                                            : parsed_.parse_guard(guard_stream_of(key),
+                                                                  guard->second->version,
+                                                                  guard->second->data));
       } catch (const CorruptLog&) {
         question.error = std::current_exception();
         break;

@@ -1,15 +1,15 @@
 #include "schema/runs/apply.h"
 
-#include <utility>
 #include <array>
+#include <utility>
 
 #include "schema/runs/container_resources.h"
 #include "schema/runs/devices.h"
+#include "schema/runs/locks.h"
 #include "schema/runs/pod_resources.h"
 #include "schema/runs/pod_template.h"
 #include "schema/runs/resource_rules.h"
 #include "schema/runs/run_fields.h"
-#include "schema/runs/locks.h"
 
 namespace writ {
 namespace {

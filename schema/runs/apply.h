@@ -30,8 +30,8 @@ struct ReadySettings {
 };
 
 /// Applies settings to a run and its tasks, by the rules of schema/runs/README.md. The caller's own
-/// values win, except over locks and the ceilings of `task_resource.max`. Depends only on its arguments;
-/// applying it again changes nothing.
+/// values win, except over locks and the ceilings of `task_resource.max`. Depends only on its
+/// arguments; applying it again changes nothing.
 ///
 /// When the result has violations, do not use the run and the tasks. The changes are allocated on
 /// `arena`, if there is one. Throws what `keep_going` throws.

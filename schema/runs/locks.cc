@@ -56,7 +56,8 @@ class LockEnforcer {
     map("annotations", path + ".annotations", own->mutable_annotations());
   }
 
-  void variables(const std::string& path, pb::RepeatedPtrField<flyteidl2::core::KeyValuePair>* own) {
+  void variables(const std::string& path,
+                 pb::RepeatedPtrField<flyteidl2::core::KeyValuePair>* own) {
     for (auto& one : *own) entry("environment_variables", one.key(), path, one.mutable_value());
   }
 

@@ -5,8 +5,8 @@
 #include <vector>
 
 #include "flyteidl2/settings/settings_definition.pb.h"
-#include "writ/audit/v1/audit.pb.h"
 #include "schema/settings/leaf.h"
+#include "writ/audit/v1/audit.pb.h"
 
 namespace writ {
 

@@ -91,7 +91,8 @@ SlotVerdict apply_bounds(const SettingSlot& slot, const SlotTrace& trace, std::s
   return verdict;
 }
 
-gv::Constraint constraint_of(const SettingSlot& slot, const SlotTrace& trace, const SlotVerdict& verdict) {
+gv::Constraint constraint_of(const SettingSlot& slot, const SlotTrace& trace,
+                             const SlotVerdict& verdict) {
   gv::Constraint constraint;
   constraint.set_path(slot.path());
   constraint.set_scope_level(wire_level(verdict.effective.level));
@@ -117,7 +118,8 @@ gv::Constraint constraint_of(const SettingSlot& slot, const SlotTrace& trace, co
 
 /// Adds the slot of a path and, for a map, every entry that the chain stores. A path that only a
 /// newer server knows has none.
-void collect_slots(ScopeChain chain, const std::string& path, std::map<std::string, SettingSlot>* slots) {
+void collect_slots(ScopeChain chain, const std::string& path,
+                   std::map<std::string, SettingSlot>* slots) {
   const auto slot = parse_slot(path);
   if (!slot || !slots->emplace(path, *slot).second || !slot->is_whole_map()) return;
   for (const ChainLevel& level : chain) {
@@ -214,8 +216,8 @@ std::vector<gv::EffectiveValue> effective_values(ScopeChain chain, const Resolut
     add(entry.path, entry.value,
         leaf.GetReflection()->GetEnumValue(leaf, setting.shape.scope_level));
     for (const gv::Constraint& one : resolution.constraints) {
-      const bool is_kept_out = one.capped() && !one.has_exception() &&
-                               one.limit().state() == fs::SETTING_STATE_UNSET;
+      const bool is_kept_out =
+          one.capped() && !one.has_exception() && one.limit().state() == fs::SETTING_STATE_UNSET;
       if (is_kept_out && one.path().starts_with(entry.path + "["))
         add(one.path(), one.limit(), one.scope_level());
     }

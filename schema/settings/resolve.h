@@ -51,7 +51,8 @@ std::optional<guard::v1::Constraint> first_loosening(ScopeChain chain,
                                                      Instant now);
 
 /// The locks above the chain's last scope that an exception with `value` has to lift.
-std::vector<guard::v1::Lock> locks_against(ScopeChain chain, const SettingSlot& slot, SlotValue value);
+std::vector<guard::v1::Lock> locks_against(ScopeChain chain, const SettingSlot& slot,
+                                           SlotValue value);
 
 /// Whether a lock applies to a path: its own, or an entry of its map.
 bool lock_covers(const guard::v1::Lock& lock, std::string_view path);

@@ -5,6 +5,8 @@
 #include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
 #include "projections/policies/table.h"
+#include "projections/settings/guards.h"
+#include "service/guards/expiry.h"
 #include "service/resources/types.h"
 #include "service/resources/write/kind.h"
 #include "service/settings/write_decision.h"
@@ -39,7 +41,8 @@ const std::vector<StreamKind>& stream_kinds() {
       log_kind(),
       erasure_kind(),
       access_kind(),
-      policy_streams({principal_family(), restore_family()}),
+      expiry_kind(),
+      policy_streams({principal_family(), restore_family(), guard_family(), protected_family()}),
   };
   return kinds;
 }

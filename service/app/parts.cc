@@ -99,7 +99,7 @@ Newest::Newest(const ServerOptions& options, const std::string& conninfo, bool p
   if (options.read_from == "table")
     settings = std::make_unique<TableReader>(pool, options.read_connections);
   else
-    settings = std::make_unique<MemoryReader>(state, events);
+    settings = std::make_unique<MemoryReader>(state, events, pool, options.read_connections);
 }
 
 Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string conninfo,
@@ -125,6 +125,7 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
           audit_pool, signer.get(),
           [this](const std::string& why) { sequencer.stop_writing(why + kWayOn); }, to_warn(log)),
       audit({audit_pool, sequencer, changed_paths, stream_kinds(), resources}),
+      expiries(sequencer, audit_pool, follower),
       origins(audit_pool, changed_paths),
       apply({*newest.settings, audit_pool, origins}),
       feed(serving, stream_kinds(), follower),
@@ -151,7 +152,6 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
              stopping} {
   newest.state->when_log_changes([this] {
     newest.settings->forget();
-    settings.forget();
     apply.forget();
   });
 }

@@ -18,6 +18,7 @@
 #include "service/audit/proof.h"
 #include "service/audit/service.h"
 #include "service/audit/watch.h"
+#include "service/guards/expiry.h"
 #include "service/monitoring/health.h"
 #include "service/monitoring/log_metrics.h"
 #include "service/resources/lifecycle/deletion_worker.h"
@@ -63,6 +64,7 @@ struct Parts {
   ConnectionPool audit_pool;
   Checkpoints checkpoints;
   AuditService audit;
+  ExpiryWorker expiries;
   LeafOrigins origins;
   ApplyService apply;
   ChangeFeed feed;

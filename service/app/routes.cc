@@ -6,6 +6,7 @@
 #include "service/api/error_translation.h"
 #include "service/app/kinds.h"
 #include "service/console/service.h"
+#include "service/guards/service.h"
 #include "service/identity/method_access.h"
 #include "service/identity/service.h"
 #include "service/oidc/sign_in.h"
@@ -74,6 +75,8 @@ void register_parts(Router& router, Parts& parts, const Front& front) {
   register_resources(
       router, {parts.resources, parts.newest.pool, parts.follower, parts.type_feed,
                [&](const HttpRequest& request) { return parts.authenticator.identify(request); }});
+  register_guard_service(
+      router, {parts.sequencer, *parts.newest.settings, parts.newest.pool, parts.audit_pool});
   register_audit_service(router, parts.audit);
   register_apply_service(router, parts.apply);
   register_admin_service(router, parts.admin);

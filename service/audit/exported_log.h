@@ -45,7 +45,8 @@ class ExportedLog {
   Position resolve(const audit::v1::Point& point, const ScopeKey& key,
                    const std::string& path) const;
   StoredAt record_at(const ScopeKey& key, Position position) const;
-  std::vector<StoredAt> chain_at(const ScopeKey& key, Position position) const;
+  ChainAt chain_at(const ScopeKey& key, const audit::v1::Point& point,
+                   const std::string& path) const;
 
   ExportLines lines_;
   const std::vector<StreamKind>& kinds_;

@@ -1,15 +1,10 @@
 #include "service/settings/service.h"
 
-#include <algorithm>
-
-#include "projections/settings/scope_list.h"
-#include "projections/settings/table.h"
 #include "schema/json/protojson.h"
 #include "schema/json/stable_bytes.h"
 #include "schema/json/unknown_fields.h"
 #include "schema/settings/leaf.h"
 #include "schema/settings/leaf_diff.h"
-#include "schema/settings/merge.h"
 #include "schema/settings/prune.h"
 #include "schema/settings/scope.h"
 #include "schema/settings/validate.h"
@@ -17,14 +12,14 @@
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
 #include "service/settings/preview.h"
+#include "service/settings/protection.h"
+#include "service/settings/scope_walk.h"
 #include "service/settings/submit.h"
 
 namespace writ {
 namespace {
 
 using flyteidl2::settings::SettingsRecord;
-
-constexpr std::size_t kScopesAtOnce = 64;  // each may have a mebibyte
 
 std::vector<std::string> storage_keys(const std::vector<ScopeKey>& levels) {
   std::vector<std::string> keys;
@@ -48,20 +43,12 @@ template <typename Request>
 SettingsRecord wanted_record(const RequestContext& context, const Request& request) {
   SettingsRecord record;
   *record.mutable_key() = request.key();
-  *record.mutable_settings() = request.settings();
-  prune(record.mutable_settings());
   context.set_log_key(scope_key(request.key()).storage_key());
   // This server cannot store a newer client's setting; it must not be lost silently.
   const std::vector<std::string> unknown = unknown_fields(request);
   for (const std::string& field : unknown) context.warn_ignored(field);
+  *record.mutable_settings() = settings_to_store(context, request.settings(), "settings");
   if (!unknown.empty()) record.mutable_settings()->DiscardUnknownFields();
-  // A forgotten state would silently remove a limit.
-  for_each_leaf(request.settings(), [&](const Leaf& leaf) {
-    if (!leaf.has_value() &&
-        leaf.message->GetReflection()->HasField(*leaf.message, leaf.shape.value))
-      context.warn_ignored("settings." + leaf.path + "." + leaf.shape.value->name() +
-                           " (its state is not SETTING_STATE_VALUE)");
-  });
   check_ignored(context);
   return record;
 }
@@ -80,10 +67,17 @@ SettingsRecord write(Sequencer& sequencer, SettingsReader& reader, const Request
         kind == SettingsCommand::Kind::kCreate ? "CreateSettings" : "UpdateSettings", key, expected,
         stable_bytes(record.settings()));
   const std::string text = command.payload;
-  const Accepted accepted =
-      submit_settings(sequencer, context, std::move(command), std::move(print));
+  // No record has the largest version, so that write fails.
+  const auto next = static_cast<std::int64_t>(static_cast<std::uint64_t>(expected.value) + 1);
+  const auto content =
+      std::make_shared<const StoredSettings>(StoredSettings{record.settings(), next});
+  command.content = content;
+  ChangeSet set;
+  set.records.push_back(std::move(command));
+  set.parsed = reader.parsed_events();
+  const Accepted accepted = submit_changes(sequencer, context, std::move(set), std::move(print));
   const std::int64_t version = accepted.events.back().version.value;
-  if (!accepted.replayed) reader.remember(key.storage_key(), version, text, record.settings());
+  if (!accepted.replayed) reader.parsed_events()->keep(key.storage_key(), text, content);
   record.set_version(static_cast<std::uint64_t>(version));
   return record;
 }
@@ -99,18 +93,28 @@ std::vector<Violation> validate_write(const Request& request) {
 
 }  // namespace
 
+flyteidl2::settings::Settings settings_to_store(const RequestContext& context,
+                                                const flyteidl2::settings::Settings& sent,
+                                                const std::string& field) {
+  // A forgotten state would silently remove a limit.
+  for_each_leaf(sent, [&](const Leaf& leaf) {
+    if (!leaf.has_value() &&
+        leaf.message->GetReflection()->HasField(*leaf.message, leaf.shape.value))
+      context.warn_ignored(field + "." + leaf.path + "." + leaf.shape.value->name() +
+                           " (its state is not SETTING_STATE_VALUE)");
+  });
+  flyteidl2::settings::Settings settings = sent;
+  prune(&settings);
+  return settings;
+}
+
 flyteidl2::settings::GetSettingsResponse SettingsService::get_settings(
     const RequestContext& context, const flyteidl2::settings::GetSettingsRequest& request) {
-  const auto levels = checked_key(context, key_of(request)).levels();
-  auto stored = reader_.fetch(storage_keys(levels), context.deadline).stored;
-  decltype(merged_)::Records records;
-  std::ranges::move(stored, records.begin());
+  const auto read = reader_.chain(checked_key(context, key_of(request)), context.deadline);
   flyteidl2::settings::GetSettingsResponse response;
   SettingsRecord& record = *response.mutable_settingsrecord();
   *record.mutable_key() = request.key();
-  *record.mutable_settings() = *merged_.find(records, [](const auto& chain) {
-    return std::make_shared<const flyteidl2::settings::Settings>(merge(chain));
-  });
+  *record.mutable_settings() = read.chain->resolution.settings;
   return response;
 }
 
@@ -159,24 +163,23 @@ settings::v1::PreviewChangeResponse SettingsService::preview_change(
   const SettingsRecord record = wanted_record(context, request);
   const ScopeKey key = scope_key(request.key());
   // Read this first: if the check then finds the expected version, this is that version.
-  const auto chain = reader_.fetch(storage_keys(key.levels()), context.deadline).stored;
+  const auto chain = reader_.chain(key, context.deadline).chain;
   const auto kind =
       request.version() == 0 ? SettingsCommand::Kind::kCreate : SettingsCommand::Kind::kUpdate;
-  check_settings(sequencer_, context,
-                 {kind, key, write_json(record.settings()), expected_version(request.version())});
-  Preview preview(request.key(), chain, record.settings());
-  std::string after = key.storage_key();
-  for (std::vector<std::string> keys; !preview.changes_nothing(); after = keys.back()) {
-    keys = pool_.read(context.deadline, [&](Connection& connection) {
-      return keys_with_settings(connection, scopes_from(key), after, kScopesAtOnce);
-    });
-    if (keys.empty()) break;
-    context.keep_going();
-    const auto stored = reader_.fetch(keys, context.deadline).stored;
-    for (std::size_t i = 0; i < keys.size(); ++i)
-      if (stored[i]) preview.add_below(parse_storage_key(keys[i]), stored[i]);
-  }
+  ChangeSet set;
+  set.records.push_back(
+      {kind, key, write_json(record.settings()), expected_version(request.version())});
+  set.parsed = reader_.parsed_events();
+  const ChangePlan plan = dry_run_changes(sequencer_, context, std::move(set));
+  Preview preview(request.key(), chain->scopes, record.settings());
+  if (!preview.changes_nothing())
+    visit_scopes_below(pool_, context, key, "",
+                       [&](const ScopeKey& below, const ScopeState& state) {
+                         preview.add_below(below, state);
+                         return true;
+                       });
   settings::v1::PreviewChangeResponse response = std::move(preview).take();
+  response.set_blocked(why_blocked(plan, context.caller, false));
   response.set_needs_reason(context.reason_required);
   return response;
 }

@@ -3,7 +3,6 @@
 #include "events/database/connection_pool.h"
 #include "events/log/write/sequencer.h"
 #include "flyteidl2/settings/settings_service.pb.h"
-#include "projections/settings/chain_cache.h"
 #include "projections/settings/reader.h"
 #include "service/rpc/context.h"
 #include "service/rpc/router.h"
@@ -33,15 +32,17 @@ class SettingsService {
   settings::v1::PreviewChangeResponse preview_change(
       const RequestContext& context, const settings::v1::PreviewChangeRequest& request);
 
-  /// Forgets everything that was read, see SettingsReader.
-  void forget() { merged_.forget(); }
-
  private:
   Sequencer& sequencer_;
   SettingsReader& reader_;
   ConnectionPool& pool_;
-  ChainCache<const flyteidl2::settings::Settings> merged_;
 };
+
+/// Validated settings as they are stored. Warns of values that this drops for lack of a state;
+/// `field` is their place in the request.
+flyteidl2::settings::Settings settings_to_store(const RequestContext& context,
+                                                const flyteidl2::settings::Settings& sent,
+                                                const std::string& field);
 
 /// Serves its methods. `service` must outlive the router.
 void register_settings_service(Router& router, SettingsService& service);

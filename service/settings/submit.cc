@@ -1,76 +1,67 @@
 #include "service/settings/submit.h"
 
-#include "service/api/proto_time.h"
 #include "service/api/requests.h"
 #include "service/rpc/error.h"
-#include "writ/settings/v1/errors.pb.h"
 
 namespace writ {
-
 namespace {
 
 /// The memory of a command besides its payload: names, texts, hashes.
 constexpr std::size_t kCommandOverheadBytes = 1024;
 
-[[noreturn]] void throw_rejected(const SettingsRejected& rejected, const ScopeKey& key) {
-  const std::string where = ": " + key.storage_key();
-  switch (rejected.kind) {
-    case SettingsRejected::Kind::kNotFound:
-      throw ConnectError(Code::kNotFound, "settings not found" + where);
-    case SettingsRejected::Kind::kAlreadyExists:
-      throw ConnectError(Code::kAlreadyExists, "settings already exists" + where);
-    case SettingsRejected::Kind::kErased:
-      throw ConnectError(Code::kFailedPrecondition,
-                         "the version to revert to was just erased" + where);
-    case SettingsRejected::Kind::kDryRun:
-    case SettingsRejected::Kind::kVersionConflict:
-      break;
-  }
-  auto detail = std::make_shared<settings::v1::VersionConflict>();
-  const StreamState& current = *rejected.current;
-  detail->set_current_version(static_cast<std::uint64_t>(current.version.value));
-  detail->set_actor(current.actor);
-  *detail->mutable_time() = to_proto(current.recorded_at);
-  detail->set_position(static_cast<std::uint64_t>(current.position.value));
-  throw ConnectError(Code::kFailedPrecondition, "settings version conflict" + where)
-      .with_detail(std::move(detail));
-}
+}  // namespace
 
-Outcome submit(Sequencer& sequencer, const RequestContext& context, SettingsCommand settings,
-               std::string fingerprint) {
+Outcome submit_as_caller(Sequencer& sequencer, const RequestContext& context, std::string kind,
+                         std::any body, std::size_t bytes, std::string fingerprint) {
   Command command;
-  command.kind = kSettingsKind;
-  command.bytes = settings.payload.size() + kCommandOverheadBytes;
-  command.body = std::move(settings);
+  command.kind = std::move(kind);
+  command.bytes = bytes;
+  command.body = std::move(body);
   command.actor = context.caller.name;
+  command.detail = context.caller.attribution();
   command.reason = context.reason;
   command.request_id = context.request_id;
   command.idempotency_key = context.idempotency_key;
   command.fingerprint = std::move(fingerprint);
   command.deadline = context.deadline;
-  return sequencer.submit(std::move(command));
+  Outcome outcome = sequencer.submit(std::move(command));
+  if (const auto* rejected = std::get_if<Rejected>(&outcome))
+    if (const auto* error = std::any_cast<ConnectError>(&rejected->why)) throw ConnectError(*error);
+  return outcome;
 }
 
-}  // namespace
+std::size_t bind_to_request(const RequestContext& context, ChangeSet* set) {
+  set->caller = context.caller;
+  set->reason = context.reason;
+  set->hooks = context.write_hooks;
+  std::size_t bytes = 0;
+  for (const auto& record : set->records) bytes += record.payload.size() + kCommandOverheadBytes;
+  for (const auto& change : set->guards) bytes += change.ByteSizeLong() + kCommandOverheadBytes;
+  return bytes;
+}
+
+Accepted submit_changes(Sequencer& sequencer, const RequestContext& context, ChangeSet set,
+                        std::string fingerprint) {
+  check_reason(context);
+  const std::size_t bytes = bind_to_request(context, &set);
+  return std::get<Accepted>(submit_as_caller(sequencer, context, kSettingsKind, std::move(set),
+                                             bytes, std::move(fingerprint)));
+}
 
 Accepted submit_settings(Sequencer& sequencer, const RequestContext& context,
                          SettingsCommand settings, std::string fingerprint) {
-  check_reason(context);
-  const ScopeKey key = settings.key;
-  Outcome outcome = submit(sequencer, context, std::move(settings), std::move(fingerprint));
-  if (const auto* rejected = std::get_if<Rejected>(&outcome))
-    throw_rejected(std::any_cast<const SettingsRejected&>(rejected->why), key);
-  return std::get<Accepted>(std::move(outcome));
+  ChangeSet set;
+  set.records.push_back(std::move(settings));
+  return submit_changes(sequencer, context, std::move(set), std::move(fingerprint));
 }
 
-void check_settings(Sequencer& sequencer, const RequestContext& context, SettingsCommand settings) {
-  const ScopeKey key = settings.key;
-  settings.dry_run = true;
+ChangePlan dry_run_changes(Sequencer& sequencer, const RequestContext& context, ChangeSet set) {
+  set.dry_run = true;
   RequestContext unnamed = context;
   unnamed.idempotency_key.clear();  // an idempotency key belongs to the real change
-  const Outcome outcome = submit(sequencer, unnamed, std::move(settings), "");
-  const auto& rejected = std::any_cast<const SettingsRejected&>(std::get<Rejected>(outcome).why);
-  if (rejected.kind != SettingsRejected::Kind::kDryRun) throw_rejected(rejected, key);
+  const std::size_t bytes = bind_to_request(context, &set);
+  Outcome outcome = submit_as_caller(sequencer, unnamed, kSettingsKind, std::move(set), bytes, "");
+  return std::any_cast<ChangePlan>(std::move(std::get<Rejected>(outcome).why));
 }
 
 }  // namespace writ

@@ -49,8 +49,8 @@ EventMetadata metadata_of(const pqxx::row& row, const Envelope& envelope) {
                     text_of(row[5]) == envelope.actor && text_of(row[6]) == envelope.reason &&
                     text_of(row[7]) == envelope.request && text_of(row[8]) == envelope.command;
   if (!same) throw ChangedEvent({row[0].as<std::int64_t>()});
-  return {envelope.position, envelope.stream, envelope.version, envelope.type,   envelope.time,
-          envelope.actor,    envelope.reason, envelope.request, envelope.command};
+  return {envelope.position, envelope.stream, envelope.version, envelope.type,    envelope.time,
+          envelope.actor,    envelope.reason, envelope.request, envelope.command, envelope.detail};
 }
 
 Envelope envelope_of(const pqxx::row& row) {
@@ -119,14 +119,28 @@ std::string positions_sql(HistoryQuery::By by, Order order) {
       return "SELECT position FROM events WHERE " + range;
     case By::kStream:
       return "SELECT position FROM events WHERE stream = ($4::text[])[1] AND " + range;
+    case By::kScope:
+      return of_all(
+          "SELECT",
+          {"SELECT position FROM events WHERE stream = 'settings/' || $5 AND " + range,
+           "SELECT position FROM events WHERE stream = 'policy/guard/' || $5 AND " + range,
+           // OFFSET keeps the planner on the index of streams. ';' comes after ':'.
+           "SELECT position FROM (SELECT position FROM events"
+           " WHERE stream > 'policy/proposal/' || $5 || ':'"
+           " AND stream < 'policy/proposal/' || $5 || ';' OFFSET 0) p WHERE " +
+               range},
+          way(order));
+    case By::kScopePaths:
+      return of_all("SELECT",
+                    {join({of_paths, "stream = 'settings/' || $5 AND ", all}),
+                     join({of_paths, "stream = 'policy/guard/' || $5 AND ", all})},
+                    way(order));
     case By::kActor:
       return of_value("actor", order);
     case By::kDomain:
       return of_value("split_part(stream, ':', 3)", order);
     case By::kPaths:
       return of_paths + all;
-    case By::kStreamPaths:
-      return join({of_paths, "stream = $5 AND ", all});
     case By::kStreamPointers: {
       const std::string of_stream =
           "SELECT position FROM changed_paths WHERE stream = $5 AND position BETWEEN $1 AND $2 "

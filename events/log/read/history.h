@@ -26,12 +26,13 @@ enum class Order { kNewestFirst, kOldestFirst };
 /// Events between two positions, both included, that one index returns in order.
 struct HistoryQuery {
   enum class By {
-    kPosition,     ///< All there are.
-    kStream,       ///< `values[0]` is the stream.
-    kActor,        ///< `values[0]` is the actor.
-    kDomain,       ///< `values[0]` is the domain: its record and those of its projects.
-    kPaths,        ///< That changed one of the settings `values`.
-    kStreamPaths,  ///< That changed one of the settings `values` in the stream `stream`.
+    kPosition,    ///< All there are.
+    kStream,      ///< `values[0]` is the stream.
+    kActor,       ///< `values[0]` is the actor.
+    kDomain,      ///< `values[0]` is the domain: its record and those of its projects.
+    kPaths,       ///< That changed one of the settings `values`.
+    kScope,       ///< Of the record, guard and proposals of the storage key `stream`.
+    kScopePaths,  ///< Of that record and guard, that changed one of the settings `values`.
     /// The first of the stream `stream`, and those that changed what the JSON Pointer `values[0]`
     /// names: all below it, or one of the parts around it, which are the other values.
     kStreamPointers,

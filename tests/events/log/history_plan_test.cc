@@ -155,7 +155,8 @@ BOOST_AUTO_TEST_CASE(is_read_by_each_index_without_touching_more_than_the_events
       {"setting", By::kPaths, {"run.default_queue"}, 50, 50},
       {"settings", By::kPaths, {"run.default_queue", "pod_template_name", "labels"}, 50, 50},
       {"a setting that hardly changed", By::kPaths, {"pod_template_name"}, 10, 2},
-      {"a record's setting", By::kStreamPaths, {"run.default_queue"}, 50, 50},
+      {"a record's setting", By::kScopePaths, {"run.default_queue"}, 50, 50, "v1::d7:p7"},
+      {"scope", By::kScope, {}, 50, 50, "v1::d7:p7"},
       {"a part of a resource", By::kStreamPointers, {"/spec/a", "/spec", ""}, 10, 2, kNote},
       {"what is below it", By::kStreamPointers, {"/spec", ""}, 10, 2, kNote},
       {"a type of resources", By::kResourceType, {"default/notes.v1.personal.example"}, 10, 2, ""},
@@ -312,7 +313,7 @@ BOOST_AUTO_TEST_CASE(is_read_by_the_index_of_what_is_asked_for) {
   const HistoryQuery some{By::kPosition,       {}, "", kMiddle, {kMiddle.value + 299},
                           Order::kOldestFirst, 300};
   const HistoryQuery none{
-      By::kStreamPaths, {"run.default_queue"}, cold, {1}, kEnd, Order::kNewestFirst, 50};
+      By::kScopePaths, {"run.default_queue"}, "v1::d:p1", {1}, kEnd, Order::kNewestFirst, 50};
   std::size_t found = 0;
   std::optional<Position> position;
   for (const std::string index : {"events_stream_position", "events_stream_version_key",

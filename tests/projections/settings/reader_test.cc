@@ -33,7 +33,7 @@ struct ReaderFixture : SettingsLog {
                       }};
   TableReader reader{pool, 1};
   StateReader events{state, pool, nullptr};
-  MemoryReader memory{state, events};
+  MemoryReader memory{state, events, pool, 1};
 };
 
 }  // namespace
