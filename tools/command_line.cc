@@ -132,6 +132,7 @@ CommandLine parse_command_line(int argc, const char* const* argv) {
       ->required()
       ->check(must_be_one_of({"bash", "zsh"}));
   refuse_empty_values(app);
+  confine_environment(app);
   if (const std::string why = empty_assignment(app, argc, argv); !why.empty())
     return refuse_words(why, app, argc, argv);
   try {
