@@ -1,5 +1,6 @@
 // The frame of the console: finds the screen that the address names, and shows it.
 
+import {access} from './access.js';
 import {HOME, here, read, to} from './address.js';
 import {ApiError, hasToken, useToken, whoAmI} from './api.js';
 import {change} from './change.js';
@@ -15,10 +16,11 @@ import {resources} from './resources.js';
 import {schema} from './schema.js';
 import {scope} from './scope.js';
 import {setting} from './setting.js';
+import {endSession, ssoLink, usesSso} from './sso.js';
 import {texts, language} from './texts.js';
 import {absolute, inUtc, moment, pointOf, showUtc} from './time.js';
 
-const SCREENS = {scope, setting, changes, change, compare, resources, log};
+const SCREENS = {access, scope, setting, changes, change, compare, resources, log};
 const RETRY_MS = 3000;
 
 const main = h('main', {id: 'main', tabindex: -1});
@@ -48,7 +50,7 @@ function showNavigation(name) {
   const link = (path, text) =>
     h('a', {href: to(path), 'aria-current': (path || undefined) === name ? 'page' : null}, text);
   nav.replaceChildren(link('', texts.overview), link('changes', texts.changes), link('compare', texts.compare),
-      link('resources', texts.resources), link('log', texts.log));
+      link('resources', texts.resources), link('access', texts.access.title), link('log', texts.log));
 }
 
 function travelForm() {
@@ -76,7 +78,8 @@ function showPerson(known) {
   const anonymous = known.name === 'anonymous';
   const zone = h('input', {type: 'checkbox', checked: inUtc(), onchange: (event) => { showUtc(event.target.checked); show(); }});
   const lost = h('p', {class: 'hint'});
-  const signOut = () => {
+  const signOut = async () => {
+    if (usesSso(known) && !hasToken()) await endSession();
     forgetDrafts();
     signIn('');
   };
@@ -88,7 +91,7 @@ function showPerson(known) {
               : known.roles.map(({role, scopes}) => h('p', {}, texts.holds(role, scopes))),
           known.expires && h('p', {}, texts.expires(absolute(new Date(known.expires)))),
           h('label', {class: 'check'}, zone, texts.utc),
-          hasToken() && [h('button', {type: 'button', onclick: signOut}, texts.signOut), lost]));
+          (hasToken() || usesSso(known)) && [h('button', {type: 'button', onclick: signOut}, texts.signOut), lost]));
   person.lastChild.addEventListener('beforetoggle', () => { lost.textContent = drafted().length ? texts.signOutDiscards : ''; });
 }
 
@@ -115,10 +118,12 @@ function signIn(why) {
       h('p', {class: 'hint'}, texts.signInHelp), h('pre', {}, "writ token create --name me --role editor --scope '*'")));
   main.removeAttribute('aria-busy');
   secret.focus();
+  ssoLink().then((link) => link && secret.form.querySelector('#why').before(link));
 }
 
 function trouble(error, signal) {
   if (error.code === 'unauthenticated') return signIn(hasToken() ? error.message : '');
+  if (!me && error.code === 'permission_denied' && error.message.includes('has no role:')) return signIn(error.message);
   const away = error.code === 'unreachable' || error.code === 'unavailable';
   if (away) setTimeout(() => signal.aborted || show(), RETRY_MS);
   if (!(error instanceof ApiError)) console.error(error);

@@ -84,7 +84,7 @@ export const changeRow = (change, properties = {}) => {
       h('td', {class: 'when'}, h('a', {href: toChange(change.position)}, moment(change.time)),
           h('span', {class: 'exact'}, absolute(new Date(change.time))), h('span', {class: 'position'}, texts.position(change.position))),
       h('td', {class: 'who'}, change.actor),
-      h('td', {class: 'where'}, change.key ? scopeLink(scope) : change.resource ? resourceLink(change.resource) : texts.ofLog),
+      h('td', {class: 'where'}, change.key ? scopeLink(scope) : change.resource ? resourceLink(change.resource) : /^(role|token)\./.test(change.type) ? texts.access.title : texts.ofLog),
       h('td', {class: 'what'}, folded(differences(change, scope)), change.reason && h('q', {}, change.reason)));
 };
 
