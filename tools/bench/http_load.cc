@@ -57,6 +57,7 @@ struct Options {
   std::string tag = "w";
   int each = 1;
   std::string settings;
+  std::vector<std::string> tokens;
   std::string collection = "/apis/bench.example/v1/namespaces/v1:bench/notes";
 };
 
@@ -420,6 +421,14 @@ int measure(const Options& options) {
             : post(options, options.path, options.type, options.body);
     next = [request](Connection&) { return request; };
   }
+  if (!options.tokens.empty())
+    next = [&, plain = next](Connection& connection) {
+      std::string request = plain(connection);
+      if (request.empty()) return request;
+      request.insert(request.find("\r\n"), "\r\nAuthorization: Bearer " +
+                                               options.tokens[random() % options.tokens.size()]);
+      return request;
+    };
   const double cpu_before = cpu_seconds();
   const auto begun = Clock::now();
   Counts counts = run(connections, options.seconds, next, options.overload ? &options : nullptr);
@@ -455,6 +464,7 @@ int main(int argc, char** argv) {
   app.add_option("--records", options.records,
                  "projects that the seed made, or objects in a commit");
   app.add_option("--domains", options.domains);
+  app.add_option("--tokens", options.tokens, "bearer tokens; each request sends one at random");
   app.add_option("--path", options.path);
   app.add_option("--body", options.body, "of kind path: POST this");
   app.add_option("--type", options.type, "content type of --body");
