@@ -81,7 +81,8 @@ void prefer_host(ConnectionOptions& options, const std::string& host, const std:
   const auto ports = option_list(options, "port");
   std::size_t first = 0;
   while (first < hosts.size() &&
-         (hosts[first] != host || (ports.size() == hosts.size() && ports[first] != port)))
+         (hosts[first] != host ||
+          (ports.size() == hosts.size() && !ports[first].empty() && ports[first] != port)))
     ++first;
   if (first % hosts.size() == 0) return;
   for (const char* keyword : {"host", "hostaddr", "port"}) {

@@ -8,6 +8,8 @@ writ_test(events_tests
     log/clock_check_test.cc
     database/connection_pool_test.cc
     database/connection_test.cc
+    log/commit_queue_test.cc
+    database/conninfo_test.cc
     log/counter_kind.cc
     proof/envelope_test.cc
     log/event_chain_test.cc

@@ -62,7 +62,7 @@ AppendPoint LogState::find_known(const std::vector<std::string>& streams,
 
 LogState::Question LogState::ask() const {
   const std::scoped_lock lock(mutex_);
-  return {head_.position, head_.leaf, streams_.drops()};
+  return {head_.position, head_.leaf, streams_.drops(), head_.epoch, head_.tree.bytes()};
 }
 
 void LogState::when_log_changes(std::function<void()> forget) {
@@ -82,14 +82,19 @@ void LogState::forget_the_rest() {
   if (std::exchange(forget_again_, false)) forget_();
 }
 
-std::uint64_t LogState::times_put_back() const {
+AppendPoint LogState::served_head() const {
   const std::scoped_lock lock(mutex_);
-  return put_back_;
+  return put_back_ > 0 ? lost_head_ : head_;
+}
+
+void LogState::set_current_at(std::chrono::steady_clock::time_point time) {
+  if (time > current_at()) current_at_ = time;  // a race can only make the cache seem older
 }
 
 void LogState::learn(const Question& question, StateAnswer answer) {
   std::unique_lock lock(mutex_);
   take_in(question, std::move(answer));
+  set_current_at(question.time);
   const bool log_changed = std::exchange(log_changed_, false);
   lock.unlock();
   forget_if(log_changed);
@@ -98,6 +103,7 @@ void LogState::learn(const Question& question, StateAnswer answer) {
 void LogState::take_in(const Question& question, StateAnswer answer) {
   const Position head = answer.head.position;
   const bool put_back = question.after.value > 0 && answer.leaf != question.leaf;
+  if (put_back && head_.position > lost_head_.position) lost_head_ = head_;
   if (put_back) ++put_back_;
   if (put_back || (head > head_.position && !answer.all_moved)) {
     streams_.clear();

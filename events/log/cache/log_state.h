@@ -1,5 +1,7 @@
 #pragma once
 
+#include <atomic>
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <functional>
@@ -59,6 +61,8 @@ class LogState {
     /// This process is writing one of them just now: others may have seen in the database what is
     /// not here yet.
     bool being_written = false;
+    /// Set by a stale read: the time since this was last known to be current.
+    std::optional<std::chrono::seconds> age = {};
   };
   std::optional<Found> find(const std::vector<std::string>& streams);
 
@@ -73,9 +77,16 @@ class LogState {
     Position after;           ///< Events beyond it are to be told.
     Digest leaf{};            ///< Of the event there, as far as is known.
     std::uint64_t drops = 0;  ///< How often something had been dropped by then.
+    std::int64_t epoch = 0;
+    std::string frontier = {};
+    std::chrono::steady_clock::time_point time = std::chrono::steady_clock::now();
   };
   Question ask() const;
   void learn(const Question& question, StateAnswer answer);
+
+  /// When the head was last known to be the database's.
+  std::chrono::steady_clock::time_point current_at() const { return current_at_; }
+  void set_current_at(std::chrono::steady_clock::time_point time);
 
   /// Sets a function to call after the log itself was changed, as when content was erased. Whoever
   /// keeps more than the newest events must then drop it. Replaces the previous function.
@@ -85,7 +96,9 @@ class LogState {
   void forget_the_rest();
 
   /// How often the log did not continue what was known: a backup was restored.
-  std::uint64_t times_put_back() const;
+  std::uint64_t times_put_back() const { return put_back_; }
+  /// What the log must extend: the furthest head that it was seen to lack, or else the current one.
+  AppendPoint served_head() const;
 
   /// While this object lives, this process is writing these streams. One object at a time.
   class Writing {
@@ -119,7 +132,9 @@ class LogState {
   BoundedCache<std::string, Latest> streams_;
   bool log_changed_ = false;
   std::vector<std::string> being_written_;  // in order
-  std::uint64_t put_back_ = 0;
+  AppendPoint lost_head_;
+  std::atomic<std::uint64_t> put_back_ = 0;
+  std::atomic<std::chrono::steady_clock::time_point> current_at_{};
   bool in_doubt_ = true;  // until the log's writer has made sure
 
   std::mutex forgetting_;  // taken without the other

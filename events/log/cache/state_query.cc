@@ -3,6 +3,8 @@
 #include "events/database/array_literal.h"
 #include "events/database/binary_values.h"
 #include "events/database/log_head.h"
+#include "events/database/migrator.h"
+#include "events/database/replication_gate.h"
 #include "events/proof/tiles.h"
 
 namespace writ {
@@ -13,32 +15,34 @@ namespace {
 constexpr char kState[] = R"sql(
 SELECT 1, s.ord, e.version, e.position, (extract(epoch FROM e.recorded_at) * 1000000)::bigint,
        e.actor, encode(e.leaf_hash, 'hex'),
-       CASE WHEN octet_length(e.payload) <= $3::integer THEN e.payload END, NULL::text, NULL::text
+       CASE WHEN octet_length(e.payload) <= $3::integer THEN e.payload END, NULL::text, NULL::text, NULL::boolean
 FROM unnest($1::text[]) WITH ORDINALITY AS s (stream, ord)
 CROSS JOIN LATERAL (SELECT * FROM events WHERE events.stream = s.stream
                     ORDER BY events.version DESC LIMIT 1) e
 UNION ALL
 SELECT 2, 0, version, position, (extract(epoch FROM recorded_at) * 1000000)::bigint,
-       actor, encode(leaf_hash, 'hex'), CASE WHEN octet_length(payload) <= 8192 THEN payload END, stream, NULL
+       actor, encode(leaf_hash, 'hex'), CASE WHEN octet_length(payload) <= 8192 THEN payload END, stream, NULL, NULL
 FROM (SELECT * FROM events WHERE position > $2::bigint ORDER BY position LIMIT 257) moved
 UNION ALL
 SELECT 4, epoch, position, (extract(epoch FROM recorded_at) * 1000000)::bigint,
        (extract(epoch FROM clock_timestamp()) * 1000000)::bigint,
        encode(log_id, 'hex'), encode(frontier, 'hex'), min_program::text,
        (SELECT encode(leaf_hash, 'hex') FROM events WHERE events.position = log_head.position),
-       (SELECT encode(leaf_hash, 'hex') FROM events WHERE events.position = $2::bigint)
+       (SELECT encode(leaf_hash, 'hex') FROM events WHERE events.position = $2::bigint), )sql";
+constexpr char kFromHead[] = R"sql(
 FROM (SELECT * FROM log_head ORDER BY position DESC LIMIT 1) log_head, schema_info)sql";
 constexpr std::size_t kMostMoved = 256;
 
+// The frontier identifies the whole log. A migration raises the epoch.
 constexpr char kIsEnd[] =
-    "SELECT FROM log_head JOIN events USING (position)"
-    " WHERE log_head.position = $1::bigint AND leaf_hash = $2::bytea";
+    "SELECT FROM log_head WHERE position = $1::bigint AND epoch = $2::bigint AND frontier = "
+    "$3::bytea";
 
 constexpr char kRemembered[] = R"sql(
 UNION ALL
 SELECT 3, k.ord, c.first_position, c.last_position,
        (extract(epoch FROM c.created_at) * 1000000)::bigint, c.command_id::text,
-       encode(c.fingerprint, 'hex'), NULL, NULL, NULL
+       encode(c.fingerprint, 'hex'), NULL, NULL, NULL, NULL
 FROM unnest($4::text[], $5::text[]) WITH ORDINALITY AS k (actor, key, ord)
 CROSS JOIN LATERAL (SELECT * FROM commands WHERE commands.actor = k.actor
                     AND commands.idempotency_key = k.key LIMIT 1) c)sql";
@@ -100,23 +104,26 @@ pqxx::result run(Connection& connection, const StateQuery& query, const std::str
 }  // namespace
 
 void prepare_state_query(Connection& connection) {
-  connection.prepare("state", kState);
+  const std::string sql = std::string(kState) + kHasSynchronousStandbys + kFromHead;
+  connection.prepare("state", sql);
+  connection.prepare("keyed_state", sql + kRemembered);
   connection.prepare("is_end_of_log", kIsEnd);
-  std::string sql = kState;
-  connection.prepare("keyed_state", sql += kRemembered);
 }
 
-bool is_end_of_log(Connection& connection, Position position, const Digest& leaf) {
+bool is_end_of_log(Connection& connection, const LogState::Question& cached) {
   BinaryParams params;
-  params.add(binary(position.value));
-  params.add(bytes_of(leaf));
+  params.add(binary(cached.after.value));
+  params.add(binary(cached.epoch));
+  params.add(cached.frontier);
+  connection.skip_next_confirmation();  // the cache holds only replicated events
   return !connection.exec_prepared("is_end_of_log", params.all()).empty();
 }
 
 StateRows fetch_state(Connection& connection, const StateQuery& query, const std::string& first) {
   StateRows found;
   std::vector<Latest> latest(query.streams.size());
-  bool has_head = false;
+  bool has_head = false, synchronous = false;
+  connection.skip_next_confirmation();
   for (const pqxx::row& row : run(connection, query, first)) {
     switch (row[0].as<int>()) {
       case 1:
@@ -137,11 +144,16 @@ StateRows fetch_state(Connection& connection, const StateQuery& query, const std
         has_head = true;
         found.state.head = head_of(row);
         found.clock = timestamp(row[4].as<std::int64_t>());
-        found.min_program = row[7].as<int>();
+        if (row[7].as<int>() > kProgramNumber) throw ServerTooOld();
+        synchronous = row[10].as<bool>();
         if (!row[9].is_null()) found.state.leaf = to_digest(from_hex(row[9].c_str()));
     }
   }
   if (!has_head) throw no_head();
+  // A command that changed nothing has stored its key without moving the head.
+  connection.confirm_read(
+      found.remembered.empty() ? found.state.head.position.value : ReplicationGate::kEveryCommit,
+      synchronous);
   found.state.all_moved = found.state.moved.size() <= kMostMoved;
   for (std::size_t i = 0; i < latest.size(); ++i)
     if (!latest[i] || !latest[i]->payload.empty())

@@ -33,20 +33,19 @@ struct RememberedCommand {
 struct StateRows {
   StateAnswer state;
   std::vector<RememberedCommand> remembered;
-  Timestamp clock;      ///< The database's.
-  int min_program = 0;  ///< See `schema_info`.
+  Timestamp clock;  ///< The database's.
 };
 
 /// Prepares what fetch_state runs. Once a connection.
 void prepare_state_query(Connection& connection);
 
 /// Asks in one round trip. `first` is SQL that runs before, e.g. to take a lock: the answer is then
-/// read under that lock.
+/// read under that lock. Throws ServerTooOld and NotReplicated.
 StateRows fetch_state(Connection& connection, const StateQuery& query,
                       const std::string& first = "");
 
-/// Whether the log ends with this event. Much cheaper than fetch_state.
-bool is_end_of_log(Connection& connection, Position position, const Digest& leaf);
+/// Whether the log ends where the cache does. Much cheaper than fetch_state.
+bool is_end_of_log(Connection& connection, const LogState::Question& cached);
 
 /// Settings of a session whose prepared statements must find all rows by an index. They are planned
 /// once, perhaps while the tables are still so small that a full scan looks cheaper.

@@ -69,8 +69,9 @@ void StateReader::run(const SharedQueries::Questions& questions,
   for (const auto& [stream, unknown] : latest) query.streams.push_back(stream);
   const LogState::Question asked = state_->ask();
   if (query.streams.empty() && pool_.read(deadline, [&](Connection& connection) {
-        return is_end_of_log(connection, asked.after, asked.leaf);
+        return is_end_of_log(connection, asked);
       })) {
+    state_->set_current_at(asked.time);
     alone_since_ = time;
     return;
   }

@@ -36,4 +36,8 @@ class ClockCheck {
   bool apart_ = false;
 };
 
+/// Time since the machine booted, including time asleep.
+std::chrono::microseconds running_time();
+ClockCheck::Host host_clock();
+
 }  // namespace writ

@@ -38,4 +38,35 @@ std::string trouble_with_checkpoint(Connection& connection, const TreeHead& head
          " is not the one of the checkpoint that was signed there: it was rewritten";
 }
 
+std::string ContinuityGuard::check(Connection& connection, const TreeHead& head,
+                                   const std::optional<Checkpoint>& last) const {
+  if (!known_.log_id.empty() && head.log_id != known_.log_id)
+    return "the database holds another log than before";
+  const std::string known = std::to_string(known_.position.value);
+  if (head.size < known_.position)
+    return "the log ends at position " + std::to_string(head.size.value) + ", behind position " +
+           known + " that was acknowledged: a restored backup or a lagging replica" + remedy_;
+  constexpr char kLeaf[] =
+      "SELECT FROM events WHERE position = $1 AND leaf_hash = decode($2, 'hex')";
+  if (known_.position.value > 0 && connection.exec_params(kLeaf, {known, hex(known_.leaf)}).empty())
+    return "the log has another event at position " + known +
+           " than the one acknowledged: a restored backup or a lagging replica" + remedy_;
+  if (std::string trouble = trouble_of_tree(connection, head); !trouble.empty()) return trouble;
+  if (root_at(connection, known_.position) != known_.tree.root())
+    return "the log before position " + known + " is not the one acknowledged" + remedy_;
+  if (!last) return "";
+  const std::string trouble = trouble_with_checkpoint(connection, head, *last);
+  return trouble.empty() ? "" : trouble + kWayOn;
+}
+
+bool ContinuityGuard::follow(Connection& connection, const AppendPoint& head,
+                             const std::optional<Checkpoint>& last) {
+  if (head.log_id != known_.log_id || head.position < known_.position) return false;
+  if (last && last->size > known_.position &&
+      (last->size > head.position || root_at(connection, last->size) != last->root))
+    return false;
+  advance(head);
+  return true;
+}
+
 }  // namespace writ

@@ -1,7 +1,7 @@
 #include "events/log/read/follower.h"
 
 #include "events/database/connection.h"
-#include "events/log/read/history.h"
+#include "events/database/log_head.h"
 
 namespace writ {
 namespace {
@@ -72,11 +72,17 @@ class LogFollower::Listening {
 void LogFollower::work() {
   while (!stopped()) {
     try {
-      Connection connection(conninfo_);
+      Connection connection(conninfo_, Replication::kExplicit);
       const Listening listening(*this, connection);
       connection.listen("writ_log");
       while (!stopped()) {
-        publish(read_head(connection).position);
+        // This also tells all connections of the process when standbys were configured.
+        const pqxx::result rows =
+            connection.exec(std::string("SELECT position, ") + kHasSynchronousStandbys +
+                            " FROM log_head ORDER BY position DESC LIMIT 1");
+        const auto position = head_row(rows)[0].as<std::int64_t>();
+        connection.confirm_read(position, rows[0][1].as<bool>());
+        publish({position});
         const auto asked = Clock::now();
         connection.wait_for_notification(kAskAnyway);
         std::unique_lock lock(mutex_);

@@ -92,6 +92,7 @@ bool Batch::commit(bool notify) {
     newest.push_back({stream, latest});
     streams.push_back(stream);
   }
+  const auto begun = std::chrono::steady_clock::now();
   const LogState::Writing writing(state_, std::move(streams));
   try {
     if (locked_) {
@@ -101,11 +102,13 @@ bool Batch::commit(bool notify) {
                              after_)) {
       return false;
     }
+    connection_.confirm_commit(after_.position.value);
   } catch (const ConnectionLost&) {
     state_.set_in_doubt(true);
     throw;
   }
   state_.appended(before_.position, after_, std::move(newest));
+  state_.set_current_at(begun);
   return true;
 }
 

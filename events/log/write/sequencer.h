@@ -1,20 +1,13 @@
 #pragma once
 
-#include <condition_variable>
 #include <cstdint>
-#include <deque>
 #include <functional>
-#include <future>
 #include <memory>
-#include <mutex>
 #include <optional>
 #include <string>
-#include <thread>
 #include <vector>
 
-#include "events/database/connection.h"
 #include "events/log/cache/log_state.h"
-#include "events/log/integrity/clock_check.h"
 #include "events/log/stream_kind.h"
 #include "events/log/write/batch.h"
 #include "events/proof/checkpoint.h"
@@ -75,14 +68,11 @@ struct SequencerStatus {
   std::chrono::steady_clock::duration struggling{0};
 };
 
-/// The one place in a process that appends: one batch at a time, on one connection, by its own
-/// thread or, when nobody else waits, by the caller. Commands of many callers share a transaction;
-/// each is decided alone and answered only once the transaction is durable.
-///
-/// It decides by the state in memory and writes in one statement, which does nothing when the log
-/// has moved. Then it reads the new events and decides again. It locks the log's head only after
-/// repeated conflicts, or when the memory is not enough: a process that hangs while it has the lock
-/// blocks all others.
+class CommitQueue;
+class WriterSession;
+
+/// The one place in a process that appends: a CommitQueue in front of a WriterSession. Commands of
+/// many callers share a transaction; each is decided alone and answered only once that is durable.
 class Sequencer {
  public:
   /// Connects, checks the log's head and starts the thread. While the database cannot be written,
@@ -112,89 +102,14 @@ class Sequencer {
 
   SequencerStatus status() const;
 
+  /// Whether the database lacks or has changed events that this process has seen. Takes no lock.
+  bool lost_events() const;
+  /// Whether the database needs a newer server. Takes no lock.
+  bool too_old() const;
+
  private:
-  struct Waiting {
-    std::uint64_t number;
-    Command command;
-    std::promise<Outcome> answer;
-  };
-  enum class Written { kYes, kNothing, kLogHasMoved, kNeedsLock };
-
-  void work();
-  bool is_quiet() const;
-  Outcome run_alone(Command command);
-  void run(std::vector<Waiting>& batch);
-  bool take_batch(std::vector<Waiting>& batch);
-  void gather(std::unique_lock<std::mutex>& lock, std::size_t crowd) const;
-  void process(std::vector<Waiting>& batch);
-  bool attempt(std::vector<Waiting>& batch);
-  Written decide_and_write(const std::vector<const Command*>& commands, Batch::Results& results);
-  Written decide_and_write_locked(const std::vector<const Command*>& commands,
-                                  Batch::Results& results);
-  Written write(Batch& batch);
-  void one_by_one(std::vector<Waiting>& batch);
-  void fail_for_now(std::vector<Waiting>& batch, const std::string& why, const std::string& detail);
-  void recover();
-  bool take_from_queue(std::uint64_t number);
-  bool resolve(const Batch& batch);
-  bool look_for(const Batch& batch);
-  void ensure_connected();
-  void check_head(Connection& connection);
-  void learn_state(Connection& connection);
-  void check_program(int min_program);
-  void check_kinds(Connection& connection);
-  std::string trouble_of(Connection& connection, const TreeHead& head,
-                         const std::optional<Checkpoint>& last) const;
-  void check_clock(Timestamp database_clock);
-  [[noreturn]] void fail(const std::string& why) const;
-  void refuse(const std::string& why);
-  void keep_known() const;
-  bool is_continued(const AppendPoint& head);
-  std::string hash_at(Connection& connection, Position position) const;
-  std::string way_on() const;
-  void know(const AppendPoint& end);
-  void acknowledge(const Batch& batch, std::chrono::nanoseconds commit_time);
-  void begin_work();
-
-  const SequencerOptions options_;
-  const std::vector<StreamKind> kinds_;
-
-  mutable std::mutex mutex_;
-  std::condition_variable arrived_;
-  std::deque<Waiting> queue_;
-  std::size_t queued_bytes_ = 0;
-  std::uint64_t next_number_ = 0;
-  bool stopping_ = false;
-  SequencerStatus status_;
-  bool busy_ = false;  // a batch is being run, by the thread or by a lone caller
-  // When the first of the unsuccessful batches up to the current one began.
-  std::optional<std::chrono::steady_clock::time_point> struggling_since_;
-  struct LastBatch {
-    std::size_t commands = 0;
-    std::chrono::steady_clock::time_point ended;
-    std::chrono::steady_clock::duration took{0};
-  };
-  LastBatch last_batch_;
-
-  // Used only by the thread that has set busy_.
-  std::unique_ptr<Connection> connection_;
-  std::string log_id_;
-  // The newest position known to be committed: found on connecting, or acknowledged. It continued
-  // the last checkpoint when it was found.
-  struct Known {
-    Position position;
-    std::string hash;            // of its leaf, in hex
-    Digest root = empty_root();  // of the tree there
-  };
-  Known known_;
-  bool started_ = false;      // what the constructor checks has been found good
-  bool got_through_ = false;  // the batch at hand, or a part of it
-  ClockCheck clock_;
-  // Minus the time that this host is running; nothing until it was found good on this connection.
-  std::optional<std::chrono::microseconds> database_clock_;
-  std::uint64_t put_back_ = 0;  // LogState::times_put_back, when the log was last checked
-
-  std::thread thread_;
+  const std::unique_ptr<WriterSession> session_;
+  const std::unique_ptr<CommitQueue> queue_;
 };
 
 }  // namespace writ

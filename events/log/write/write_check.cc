@@ -37,4 +37,8 @@ std::string why_nothing_can_be_written(const std::string& sqlstate) {
   return "";
 }
 
+bool says_wal_is_full(const ConnectionLost& error) {
+  return std::string_view(error.what()).find("No space left on device") != std::string_view::npos;
+}
+
 }  // namespace writ
