@@ -8,6 +8,7 @@
 #include <utility>
 
 #include "events/database/conninfo.h"
+#include "events/database/libpq_error.h"
 #include "events/database/replication_gate.h"
 #include "events/database/watchdog.h"
 
@@ -96,11 +97,12 @@ void check_sessions(const std::string& conninfo) {
 /// The deadline and replication state of a connection. It receives the database's warnings.
 class Connection::Session : public pqxx::errorhandler {
  public:
-  Session(pqxx::connection& connection, const std::string& conninfo, const pqxx::row& server)
+  Session(pqxx::connection& connection, const std::string& conninfo, const pqxx::row& server,
+          WatchedConnection::Clock::time_point dialed_at)
       : pqxx::errorhandler(connection),
         watched(conninfo,
                 {connection.hostname(), connection.port(), server["server_id"].c_str(),
-                 server["is_primary"].as<bool>()},
+                 server["is_primary"].as<bool>(), dialed_at},
                 connection.sock()) {}
 
   bool operator()(const char*) noexcept override {
@@ -116,6 +118,7 @@ class Connection::Session : public pqxx::errorhandler {
 
 Connection::Connection(const std::string& conninfo, std::chrono::milliseconds patience,
                        Replication replication) {
+  const auto dialed_at = WatchedConnection::Clock::now();
   try {
     connection_ = std::make_unique<pqxx::connection>(with_primary_first(conninfo));
 #if PQXX_VERSION_MAJOR < 7
@@ -130,7 +133,7 @@ Connection::Connection(const std::string& conninfo, std::chrono::milliseconds pa
     connection_->set_verbosity(pqxx::error_verbosity::terse);
 #endif
     const pqxx::result server = begin_session(patience);
-    session_ = std::make_unique<Session>(*connection_, conninfo, server[0]);
+    session_ = std::make_unique<Session>(*connection_, conninfo, server[0], dialed_at);
     if (replication == Replication::kIgnored) return;
     session_->gate = ReplicationGate::of(session_->watched.endpoint(), server_id());
     session_->gate->set_synchronous(server[0]["synchronous"].as<bool>() &&
@@ -263,8 +266,9 @@ void Connection::guard(const std::function<void()>& run) {
   const auto lost = [&](const std::exception& error) {
     usable_ = false;
     cut();
-    return ConnectionLost(
-        one_line_of_libpq(watched.cut_reason() != nullptr ? watched.cut_reason() : error.what()));
+    const std::string why =
+        watched.cut_reason() != nullptr ? watched.cut_reason() : libpq_error(*connection_);
+    return ConnectionLost(one_line_of_libpq(why.empty() ? error.what() : why));
   };
   const struct Call {
     WatchedConnection& connection;

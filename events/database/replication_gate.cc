@@ -9,6 +9,7 @@ namespace writ {
 namespace {
 
 constexpr std::chrono::seconds kBarrierTimeout{2};
+constexpr std::chrono::milliseconds kBarrierBackoff{100};
 constexpr std::size_t kMaxBarrierRequests = 4096;
 
 NotReplicated unconfirmed(const std::string& cause) {
@@ -26,9 +27,10 @@ std::shared_ptr<ReplicationGate> ReplicationGate::of(const std::string& conninfo
   static std::mutex mutex;
   static std::map<std::string, std::weak_ptr<ReplicationGate>> gates;
   const std::scoped_lock lock(mutex);
-  std::shared_ptr<ReplicationGate> gate = gates[conninfo].lock();
-  if (!gate || gate->server_id_ != server_id)
-    gates[conninfo] = gate = std::make_shared<ReplicationGate>(conninfo, server_id);
+  std::erase_if(gates, [](const auto& one) { return one.second.expired(); });
+  std::weak_ptr<ReplicationGate>& shared = gates[conninfo + server_id];
+  std::shared_ptr<ReplicationGate> gate = shared.lock();
+  if (!gate) shared = gate = std::make_shared<ReplicationGate>(conninfo, server_id);
   return gate;
 }
 
@@ -56,6 +58,8 @@ void ReplicationGate::ask(bool unconditional) {
 }
 
 void ReplicationGate::run_barrier(const SharedQueries::Questions& requests) {
+  // Callers that queued behind a failed barrier do not wait for a second timeout.
+  if (SharedQueries::Clock::now() < retry_at_) throw unconfirmed("the last barrier failed");
   std::unique_ptr<Connection> connection = std::move(connection_);  // discarded on failure
   if (!connection || !connection->usable()) {
     connection = std::make_unique<Connection>(conninfo_, Replication::kIgnored);
@@ -75,6 +79,7 @@ void ReplicationGate::run_barrier(const SharedQueries::Questions& requests) {
   try {
     rows = connection->exec_prepared("barrier", unconditional ? std::int64_t{-1} : known);
   } catch (const std::runtime_error& error) {
+    retry_at_ = SharedQueries::Clock::now() + kBarrierBackoff;
     throw unconfirmed(error.what());
   }
   if (connection->warned() && rows[0][1].as<bool>())

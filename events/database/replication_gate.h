@@ -49,7 +49,8 @@ class ReplicationGate {
   std::atomic<bool> synchronous_ = false;
   std::atomic<std::int64_t> confirmed_ = 0;
   SharedQueries barriers_;
-  std::unique_ptr<Connection> connection_;  // guarded by barriers_, which runs one at a time
+  std::unique_ptr<Connection> connection_;     // guarded by barriers_, which runs one at a time
+  SharedQueries::Clock::time_point retry_at_;  // the same
 };
 
 }  // namespace writ

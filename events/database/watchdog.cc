@@ -20,6 +20,7 @@ namespace {
 
 constexpr std::chrono::milliseconds kWatchdogTick{250};
 constexpr std::chrono::seconds kStallTime{2};  // before the first probe, and between probes
+constexpr char kDeposed[] = "another server has become the primary";
 
 std::string endpoint_of(ConnectionOptions options) {
   options["connect_timeout"] = "2";  // the least that libpq accepts
@@ -41,10 +42,14 @@ class ConnectionWatchdog {
     Endpoint& endpoint = endpoints_[added.endpoint_];
     endpoint.connections.insert(&added);
     if (!added.server_.is_primary) return;
+    if (added.server_.id != endpoint.primary.id) {
+      // A hung primary that wakes up completes the connections that were waiting for it.
+      if (added.server_.dialed_at < endpoint.primary_since) return added.cut(kDeposed);
+      endpoint.primary_since = Clock::now();
+    }
     endpoint.primary = added.server_;
     for (WatchedConnection* other : endpoint.connections)
-      if (other->server_.id != added.server_.id)
-        other->cut("another server has become the primary");
+      if (other->server_.id != added.server_.id) other->cut(kDeposed);
   }
 
   void remove(WatchedConnection& removed) {
@@ -64,7 +69,7 @@ class ConnectionWatchdog {
     std::set<WatchedConnection*> connections;
     ReachedServer primary;
     std::future<void> probe;
-    Clock::time_point probed;
+    Clock::time_point primary_since, probed;
   };
 
   ConnectionWatchdog() {

@@ -11,6 +11,7 @@ struct ReachedServer {
   std::string host, port;
   std::string id;
   bool is_primary = false;
+  std::chrono::steady_clock::time_point dialed_at;
 };
 
 /// Registers a connection with the process's watchdog, which interrupts calls to a hung database.
