@@ -8,12 +8,14 @@
 #include "tools/client/commands/completion.h"
 #include "tools/client/options.h"
 #include "tools/operate/accept_log.h"
+#include "tools/operate/backup.h"
 #include "tools/operate/check.h"
 #include "tools/operate/confirm_access.h"
 #include "tools/operate/delete_data.h"
 #include "tools/operate/erase.h"
 #include "tools/operate/export.h"
 #include "tools/operate/rebuild.h"
+#include "tools/operate/restore.h"
 #include "tools/operate/token.h"
 #include "tools/operate/verify.h"
 #include "tools/operate/verify_proof.h"
@@ -55,6 +57,8 @@ constexpr void (*kCommands[])(CommandSet&) = {
     add_verify_export_command,
     add_verify_proof_command,
     add_erase_command,
+    add_backup_command,
+    add_restore_command,
     add_delete_data_command,
 };
 

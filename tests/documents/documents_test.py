@@ -43,7 +43,7 @@ NOT_RUN = {
     ("README.md", "./tools/run"): "installs packages and builds",
     ("docs/guides/kubectl.md", "cd"): "needs Go; controller_test.py builds and runs it",
     ("docs/operations/alerts.md", "SELECT"): "tests/acceptance/operations/outage_test.cc",
-    ("docs/operations/backup.md", "mkdir"): "tests/acceptance/operations/backup_test.cc",
+    ("docs/operations/backup.md", "writ"): "tests/acceptance/operations/backup_test.cc",
     ("docs/operations/backup.md", "sudo"): "changes the services of the machine",
     ("docs/operations/database.md", "psql"): "tests/acceptance/operations/moving_test.cc",
     ("docs/operations/install.md", "cd"): "needs a Docker engine; packaging_test.py runs the image's steps in a chroot",

@@ -38,7 +38,7 @@ void reset_signals() {
 
 /// Turns the forked child into the command.
 [[noreturn]] void become(const ChildCommand& command, const char* directory, char* const* argv,
-                         int null_input, int output, pid_t parent) {
+                         char* const* environment, int null_input, int output, pid_t parent) {
   reset_signals();
   setsid();
   if (dup2(null_input, STDIN_FILENO) < 0 || dup2(output, STDOUT_FILENO) < 0 ||
@@ -55,9 +55,6 @@ void reset_signals() {
   if (command.dies_with_parent && (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != parent))
     _exit(127);
   if (chdir(directory) != 0) fail_in_child("enter the working directory");
-  std::array<char, 64> path{"PATH=/usr/local/bin:/usr/bin:/bin"};
-  std::array<char, 16> locale{"LC_ALL=C"};
-  char* environment[] = {path.data(), locale.data(), nullptr};
   execve(argv[0], argv, environment);
   fail_in_child(argv[0]);
 }
@@ -135,6 +132,11 @@ ChildResult run_child(const ChildCommand& command, std::chrono::milliseconds tim
   argv.reserve(arguments.size() + 1);
   for (std::string& argument : arguments) argv.push_back(argument.data());
   argv.push_back(nullptr);
+  std::vector<std::string> variables = command.environment;
+  variables.insert(variables.end(), {"PATH=/usr/local/bin:/usr/bin:/bin", "LC_ALL=C"});
+  std::vector<char*> environment;
+  for (std::string& variable : variables) environment.push_back(variable.data());
+  environment.push_back(nullptr);
 
   Pipe output;
   const int null_input = open("/dev/null", O_RDONLY | O_CLOEXEC);
@@ -142,7 +144,8 @@ ChildResult run_child(const ChildCommand& command, std::chrono::milliseconds tim
   const pid_t parent = getpid();
   const pid_t child = fork();
   if (child == 0)
-    become(command, command.directory.c_str(), argv.data(), null_input, output.ends[1], parent);
+    become(command, command.directory.c_str(), argv.data(), environment.data(), null_input,
+           output.ends[1], parent);
   const int fork_error = errno;
   close(null_input);
   if (child < 0) throw std::system_error(fork_error, std::generic_category(), "fork");

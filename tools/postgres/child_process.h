@@ -23,6 +23,7 @@ struct ChildCommand {
   std::filesystem::path directory = "/";    ///< Where it runs.
   std::optional<ProcessUser> user = {};     ///< Drops to this user for good; needs root.
   bool dies_with_parent = false;  ///< Killed when the thread that started it ends, however it ends.
+  std::vector<std::string> environment = {};  ///< More variables, as NAME=VALUE.
 };
 
 /// How a child ended.

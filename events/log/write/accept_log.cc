@@ -23,23 +23,33 @@ std::map<std::string, std::string> detail_of(const TreeHead& head,
 
 }  // namespace
 
+std::string trouble_with_signer(Connection& connection, const TreeHead& head,
+                                const CheckpointSigner& signer) {
+  const std::optional<Checkpoint> last = signer.last();
+  return last ? trouble_with_checkpoint(connection, head, *last) : signer.distrust();
+}
+
 LogAcceptance accept_log(Connection& connection, Sequencer& sequencer, CheckpointSigner& signer,
                          const std::string& actor, const std::string& reason) {
-  const TreeHead before = read_tree_head(connection);
-  const std::optional<Checkpoint> last = signer.last();
-  std::string why = signer.distrust();
-  if (why.empty() && last) why = trouble_with_checkpoint(connection, before, *last);
+  const std::string why = trouble_with_signer(connection, read_tree_head(connection), signer);
   if (why.empty()) return {};
+  return {why, start_timeline(connection, sequencer, &signer, actor, reason)};
+}
+
+Position start_timeline(Connection& connection, Sequencer& sequencer, CheckpointSigner* signer,
+                        const std::string& actor, const std::string& reason) {
   Command command;
   command.kind = kLogKind;
-  command.body = LogEvent{kLogAccepted, detail_of(before, last)};
+  command.body = LogEvent{
+      kLogAccepted,
+      detail_of(read_tree_head(connection), signer != nullptr ? signer->last() : std::nullopt)};
   command.actor = actor;
   command.reason = reason;
   begin_past(connection);
   const Outcome outcome = sequencer.submit(std::move(command));
   const TreeHead after = read_tree_head(connection);
-  signer.start_over(after.size, after.root);
-  return {why, std::get<Accepted>(outcome).events.front().position};
+  if (signer != nullptr) signer->start_over(after.size, after.root);
+  return std::get<Accepted>(outcome).events.front().position;
 }
 
 }  // namespace writ

@@ -18,4 +18,11 @@ struct LogAcceptance {
 LogAcceptance accept_log(Connection& connection, Sequencer& sequencer, CheckpointSigner& signer,
                          const std::string& actor, const std::string& reason);
 
+/// Its two steps: why the log does not continue the signer's last checkpoint, or ""; and recording
+/// the loss. `signer` may be null there.
+std::string trouble_with_signer(Connection& connection, const TreeHead& head,
+                                const CheckpointSigner& signer);
+Position start_timeline(Connection& connection, Sequencer& sequencer, CheckpointSigner* signer,
+                        const std::string& actor, const std::string& reason);
+
 }  // namespace writ

@@ -118,10 +118,10 @@ std::string make_token(const PrivateData& data) {
   return secret;
 }
 
-/// With the manual's script.
-void back_up(const PrivateData& data) {
-  follow("ln -sfn \"$DOCS\" docs\n" + recipe(kManual, "## Back up"), data.path(),
-         {{"DOCS", WRIT_SOURCE_DIR "/docs"}});
+/// Runs the manual's first block after `text`.
+void follow_manual(const std::string& text, const PrivateData& data) {
+  follow("writ() { \"$PROGRAM\" \"$@\"; }\n" + recipe(kManual, text), data.path(),
+         {{"PROGRAM", writ_program()}});
 }
 
 }  // namespace
@@ -161,7 +161,6 @@ BOOST_AUTO_TEST_CASE(restored_beside_the_original_keeps_owners_and_rights) {
   check_serves_on(beside.conninfo(), beside.conninfo({{"user", "writ_app"}}));
 }
 
-// With a database of the operator's own, tests/documents runs these steps.
 BOOST_AUTO_TEST_CASE(of_the_private_database_is_restored_by_the_documented_steps) {
   const PrivateData data;
   const HttpFields ci = Tokens::bearer(make_token(data));
@@ -170,11 +169,10 @@ BOOST_AUTO_TEST_CASE(of_the_private_database_is_restored_by_the_documented_steps
     ApiClient client(writ.port());
     client.always(ci);
     fill(client);
-    back_up(data);
-    std::filesystem::remove(data.path() + "/tokens.json");
-    follow(recipe(kManual, "Load the newest backup"), data.path(), {});
+    follow_manual("## Back up", data);
     BOOST_TEST(writ.stop() == 0);
   }
+  follow_manual("Stop the server, and restore", data);
   WritProcess writ({"--data-dir", data.path()});
   ApiClient client(writ.port());
   BOOST_TEST(client.call("UpdateSettings", update(2)).code() == "unauthenticated");
@@ -193,7 +191,7 @@ BOOST_AUTO_TEST_CASE(is_restored_into_a_new_directory_that_is_never_open_to_ever
     ApiClient client(writ.port());
     client.always(ci);
     fill(client);
-    back_up(lost);
+    follow_manual("## Back up", lost);
     BOOST_REQUIRE(client.call("UpdateSettings", update(2)).version() == 3);
     BOOST_TEST(writ.stop() == 0);
   }
@@ -201,26 +199,17 @@ BOOST_AUTO_TEST_CASE(is_restored_into_a_new_directory_that_is_never_open_to_ever
   std::filesystem::copy(from.parent_path() / "backup", to.parent_path() / "backup",
                         std::filesystem::copy_options::recursive);
   std::filesystem::create_directory(to);
-  follow(recipe(kManual, "### Restore into a new data directory"), to, {});
-  {
-    WritProcess writ({"--data-dir", to});
-    BOOST_TEST(ApiClient(writ.port()).call("CreateSettings", first_create()).code() ==
-               "unauthenticated");
-    follow(recipe(kManual, "Load the newest backup"), to, {});
-    BOOST_TEST(writ.stop() == 0);
-  }
-  std::filesystem::copy_file(from / "checkpoint", to / "checkpoint",
-                             std::filesystem::copy_options::overwrite_existing);
-  const WritRun refused = run_writ({"serve", "--listen", "127.0.0.1:0", "--data-dir", to});
-  BOOST_TEST(refused.err.find("ends at position 3, behind the checkpoint that was signed at"
-                              " position 4") != std::string::npos,
-             refused.err);
-  std::filesystem::remove(to / "checkpoint");
+  std::filesystem::copy_file(from / "checkpoint", to / "checkpoint");
+  follow_manual("### Restore into a new data directory", data);
   WritProcess writ({"--data-dir", to});
+  BOOST_TEST(query_one(data.conninfo(),
+                       "SELECT envelope::jsonb #>> '{detail,checkpoint_size}' FROM writ.events "
+                       "WHERE type = 'log.accepted'") == "4");
   ApiClient client(writ.port());
+  BOOST_TEST(client.call("CreateSettings", first_create()).code() == "unauthenticated");
   client.always(ci);
   BOOST_TEST(client.call("UpdateSettings", update(2)).version() == 3);
-  check_proofs(client, 4);
+  check_proofs(client, 5);
 }
 
 BOOST_AUTO_TEST_CASE(older_than_the_last_checkpoint_is_refused_with_the_way_on) {
