@@ -109,7 +109,7 @@ SettingsAtHead fetch_settings(Connection& connection, const std::vector<std::str
     if (!row[0].is_null())
       (row[3].as<int>() == 0 ? found.rows : found.guards).push_back(read_row(row));
     else if (row[3].as<int>() > kProgramNumber)
-      throw StorageUnavailable(kNeedsNewerProgram);
+      throw ServerTooOld();
     else
       found.head = {row[2].as<std::int64_t>()};
   }

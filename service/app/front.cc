@@ -48,8 +48,8 @@ Front::Front(const ServerOptions& options, OperatorLog& operator_log)
     : log(operator_log),
       server(http_options(options, requests, router, log),
              [this](const HttpRequest& request, HttpResponse& response) {
-               if (const Router* const ready = router.load()) {
-                 ready->handle(request, response);
+               if (router.load() != nullptr) {
+                 handler(request, response);
                } else {
                  answer_while_starting(request, response);
                }

@@ -16,6 +16,7 @@ struct Front {
 
   OperatorLog& log;
   RequestMetrics requests;
+  HttpHandler handler;  ///< Used once `router` is set.
   std::atomic<const Router*> router{nullptr};
   HttpServer server;  // last: its threads use the rest
 };
@@ -23,7 +24,10 @@ struct Front {
 /// Lets the HTTP server use a router while this object lives.
 class Routed {
  public:
-  Routed(Front& front, const Router& router) : front_(front) { front_.router = &router; }
+  Routed(Front& front, const Router& router, HttpHandler handler) : front_(front) {
+    front_.handler = std::move(handler);
+    front_.router = &router;
+  }
   /// Stops at once, if that was not done before.
   ~Routed() { front_.server.stop(std::chrono::milliseconds(0)); }
   Routed(const Routed&) = delete;

@@ -6,6 +6,7 @@
 #include "events/log/log_events.h"
 #include "projections/policies/table.h"
 #include "projections/settings/guards.h"
+#include "service/admin/shared_config.h"
 #include "service/guards/expiry.h"
 #include "service/resources/types.h"
 #include "service/resources/write/kind.h"
@@ -40,6 +41,7 @@ const std::vector<StreamKind>& stream_kinds() {
       definition_kind(),
       log_kind(),
       erasure_kind(),
+      config_kind(),
       access_kind(),
       expiry_kind(),
       policy_streams({principal_family(), restore_family(), guard_family(), protected_family()}),

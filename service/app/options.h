@@ -38,6 +38,9 @@ struct ServerOptions {
   std::string definitions_reason;         ///< For the log.
   std::string limits;                     ///< The file that limits resources; "": none.
   std::chrono::seconds check_pause{600};  ///< Between passes of the continuous check; 0: none.
+  std::chrono::seconds stale_reads{0};    ///< How old settings may be during an outage.
+  bool revert_definitions = false;        ///< Also to ones that the log has replaced.
+  bool record_config = false;             ///< Make this server's limits and key binding.
   std::string log_level = "info";         ///< trace, debug, info, warn, error or off.
 };
 
@@ -53,6 +56,8 @@ struct ServerHost {
   std::function<std::unique_ptr<CheckpointSigner>(const std::string& conninfo)> open_signer;
   std::function<std::vector<Definition>()> load_definitions;
   std::function<ResourceLimits()> load_limits;
+  /// Whether the database's WAL disk is full, as far as the host can see it.
+  std::function<bool()> wal_is_full = [] { return false; };
   /// Blocks until the server should stop, and returns the cause.
   std::function<std::string()> wait_for_stop;
   /// Called once the server writes no more.

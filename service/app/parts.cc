@@ -10,6 +10,7 @@
 #include "service/app/kinds.h"
 #include "service/identity/method_access.h"
 #include "service/resources/registry/record_definitions.h"
+#include "service/resources/registry/stale_definitions.h"
 
 namespace writ {
 
@@ -68,6 +69,22 @@ std::jthread record_tokens(std::string serving, const Authenticator& authenticat
   });
 }
 
+/// Runs before anything is signed or written.
+SharedConfig checked_config(const ServerOptions& options, const std::string& serving,
+                            SharedConfig config) {
+  if (!options.record_config) check_recorded_config(serving, config);
+  return config;
+}
+
+std::vector<Definition> checked_definitions(const ServerOptions& options, const ServerHost& host,
+                                            const std::string& serving) {
+  std::vector<Definition> definitions = host.load_definitions();
+  // With one server, old files can only be a deliberate rollback.
+  if (!host.private_database && !options.revert_definitions)
+    reject_stale_definitions(serving, definitions);
+  return definitions;
+}
+
 ProofSources proof_sources(const ServerOptions& options, ConnectionPool& pool,
                            Checkpoints& checkpoints, const Authenticator& authenticator) {
   ProofSources sources{pool, checkpoints};
@@ -107,6 +124,8 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
     : serving(std::move(conninfo)),
       warnings(std::move(told)),
       signer(host.open_signer(serving)),
+      limits(host.load_limits()),
+      config(checked_config(options, serving, shared_config(limits, signer.get()))),
       newest(options, serving, host.private_database),
       follower(serving),
       sequencer(
@@ -114,9 +133,10 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
           stream_kinds()),
       settings(sequencer, *newest.settings, newest.pool),
       resources(sequencer, newest.events, newest.pool,
-                record_definitions(sequencer, newest.events, serving, host.load_definitions(),
+                record_definitions(sequencer, newest.events, serving,
+                                   checked_definitions(options, host, serving),
                                    options.apply_definitions, options.definitions_reason),
-                host.load_limits()),
+                limits),
       type_feed(newest.pool),
       deletions(resources, newest.pool, to_warn(log)),
       changed_paths(serving, stream_kinds(), to_warn(log)),
@@ -132,6 +152,7 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
       probe(serving),
       check(continuous_check(options, serving, log)),
       directory({.conninfo = serving,
+                 .max_staleness = options.stale_reads,
                  .is_head =
                      [this](Position known) {
                        return newest.state->ask().after == known && newest.events.is_alone();
@@ -149,7 +170,15 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
              warnings,
              [this] { return check ? check->status().differences : 0; },
              [this] { return !authenticator.trouble().empty(); },
-             stopping} {
+             stopping,
+             [this] {
+               return config_monitor ? config_monitor->mismatches() : std::vector<std::string>();
+             },
+             [this, limit = options.stale_reads] {
+               return limit.count() > 0 &&
+                      std::chrono::steady_clock::now() - limit < newest.state->current_at();
+             },
+             host.wal_is_full} {
   newest.state->when_log_changes([this] {
     newest.settings->forget();
     apply.forget();

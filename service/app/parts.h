@@ -13,6 +13,7 @@
 #include "projections/settings/reader.h"
 #include "service/access/file_recorder.h"
 #include "service/admin/service.h"
+#include "service/admin/shared_config.h"
 #include "service/app/operator_log.h"
 #include "service/app/options.h"
 #include "service/audit/proof.h"
@@ -52,6 +53,9 @@ struct Parts {
   const std::string serving;
   const std::vector<std::string> warnings;
   const std::unique_ptr<CheckpointSigner> signer;
+  const ResourceLimits limits;
+  const SharedConfig config;
+  std::optional<ConfigMonitor> config_monitor;
   LogMetrics log_metrics;
   Newest newest;
   LogFollower follower;

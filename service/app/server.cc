@@ -2,6 +2,7 @@
 
 #include <set>
 #include "events/database/migrator.h"
+#include "service/app/degraded.h"
 #include "service/app/last_resort.h"
 #include "service/app/routes.h"
 
@@ -68,13 +69,17 @@ void run_server(const ServerOptions& options, const ServerHost& host, Front& fro
   LastResort last_resort(log);  // started before anything that a query can delay
   Parts parts(options, host, serving, warnings, log);
   check_types(options, parts.resources, log);
-  Router router(router_options(options, host, parts.authenticator, log));
+  if (options.record_config) record_config(parts.sequencer, parts.config);
+  if (!host.private_database) parts.config_monitor.emplace(serving, parts.config, to_warn(log));
+  Router router(fenced(router_options(options, host, parts.authenticator, log), parts.sequencer));
   register_parts(router, parts, front);
   if (options.log_level == "trace")
     for (const std::string& route : router.routes()) log.tell("route " + route);
   if (parts.authenticator.oidc() != nullptr)
     log.tell("accepting JWTs of " + options.identity.oidc.issuer);
-  const Routed routed(front, router);
+  const Routed routed(front, router, [&](const HttpRequest& request, HttpResponse& response) {
+    handle_degraded(router, parts.sequencer, options.stale_reads, request, response);
+  });
   std::string urls;
   for (const ListenAddress& address : front.server.addresses())
     urls += (urls.empty() ? "" : " and ") + address.url();

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <utility>
 
+#include "events/log/cache/stale_reads.h"
 #include "projections/policies/table.h"
 #include "service/rpc/error.h"
 #include "writ/identity/v1/access.pb.h"
@@ -35,7 +36,9 @@ AccessDirectory::AccessDirectory(DirectoryOptions options)
       thread_([this](const std::stop_token& stop) { follow(stop); }) {}
 
 AccessDirectory::Status AccessDirectory::current() {
-  const auto oldest = Clock::now() - std::max(options_.max_staleness, kRevocationDelay);
+  const auto oldest = Clock::now() - (StaleReads::current() != nullptr
+                                          ? std::max(options_.max_staleness, kRevocationDelay)
+                                          : kRevocationDelay);
   const auto usable = [&] { return verified_ && (!status_.recorded || *verified_ >= oldest); };
   std::unique_lock lock(mutex_);
   if (!usable()) await_poll(lock);

@@ -5,6 +5,7 @@
 
 #include "events/database/log_head.h"
 #include "events/errors.h"
+#include "events/log/write/write_check.h"
 
 namespace writ {
 
@@ -54,6 +55,8 @@ DatabaseProbe::Finding DatabaseProbe::look() {
     if (connection_ && connection_->usable()) {
       try {
         return {"", read_head()};
+      } catch (const NotReplicated&) {
+        throw;
       } catch (const ConnectionLost&) {
       }
     }
@@ -68,6 +71,8 @@ DatabaseProbe::Finding DatabaseProbe::look() {
       if (stopping_) return {};
     }
     return {"", read_head()};
+  } catch (const NotReplicated&) {
+    return {kNoStandby, {}};
   } catch (const StorageUnavailable&) {
     return {"the database is unavailable", {}};
   } catch (const StorageError&) {

@@ -2,6 +2,7 @@
 
 #include <memory>
 
+#include "events/log/cache/stale_reads.h"
 #include "projections/settings/guards.h"
 #include "projections/settings/table.h"
 #include "schema/runs/apply.h"
@@ -102,7 +103,7 @@ void ApplyService::apply_run(const RequestContext& context, apply::v1::ApplyRunR
       apply_settings(chain.ready->settings, response->mutable_run_spec(), response->mutable_tasks(),
                      response->GetArena(), [&] { context.keep_going(); });
   refuse(std::move(explained.violations).take());
-  tell_positions(explained.changes, chain, sources_.origins, context);
+  if (!StaleReads::happened()) tell_positions(explained.changes, chain, sources_.origins, context);
 
   response->set_position(static_cast<std::uint64_t>(chain.position.value));
   response->mutable_changes()->Swap(&explained.changes);

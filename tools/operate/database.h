@@ -34,6 +34,9 @@ class ServiceDatabase {
   /// only triggers keep the log append-only. Throws StartError when it is malformed.
   std::string serving_role() const;
 
+  /// Known only of the private PostgreSQL.
+  bool wal_is_full() const { return private_ && private_->wal_is_full(); }
+
  private:
   std::unique_ptr<PrivatePostgres> private_;
   std::string admin_connection_;

@@ -184,6 +184,12 @@ std::string PrivatePostgres::connection(const std::string& role,
   return "host=" + socket_directory_.string() + " port=5432 user=" + role + " dbname=" + database;
 }
 
+bool PrivatePostgres::wal_is_full() const {
+  constexpr std::uintmax_t kSegmentBytes = 16 << 20;
+  std::error_code error;
+  return fs::space(home_.cluster() / "pg_wal", error).available < kSegmentBytes && !error;
+}
+
 void PrivatePostgres::report(const std::string& line) const {
   if (options_.progress) options_.progress(line);
 }

@@ -71,6 +71,9 @@ class PrivatePostgres {
   /// Calling it again does nothing.
   void stop() noexcept;
 
+  /// Whether its disk has no room for another WAL segment. Thread-safe.
+  bool wal_is_full() const;
+
  private:
   std::string connection(const std::string& role, const std::string& database) const;
   void report(const std::string& line) const;

@@ -8,6 +8,7 @@
 #include "events/log/integrity/continuity.h"
 #include "service/app/kinds.h"
 #include "service/app/server.h"
+#include "tools/client/api.h"
 #include "tools/operate/checkpoint_file.h"
 #include "tools/operate/database.h"
 #include "tools/operate/definitions.h"
@@ -21,6 +22,22 @@ namespace {
 
 constexpr int kLargeBlock = 1024 * 1024;  // given back to the system when freed
 
+/// For a checkpoint that this key did not sign. If the log continues it, no loss needs accepting.
+std::string remedy_for_checkpoint(Connection& connection, const ServeOptions& options) {
+  const auto file = last_checkpoint_file(options.database.data_directory);
+  try {
+    prepare_tile_queries(connection);
+    if (trouble_with_checkpoint(connection, read_tree_head(connection),
+                                read_trusted_checkpoint(file))
+            .empty())
+      return "; the log continues it, so only the signing key has changed. Restore the previous "
+             "key, or delete " +
+             file.string() + " if this one is right";
+  } catch (const client::UsageError&) {  // it is no checkpoint
+  }
+  return kWayOn;
+}
+
 /// The signer of this database's log; null when there is no key.
 std::unique_ptr<CheckpointSigner> open_signer(const ServeOptions& options,
                                               const std::string& serving, OperatorLog& log) {
@@ -28,7 +45,8 @@ std::unique_ptr<CheckpointSigner> open_signer(const ServeOptions& options,
   auto signer = make_signer(options.log, options.database.data_directory,
                             options.database.database_url.empty(),
                             read_tree_head(connection).log_id, to_warn(log));
-  if (signer && !signer->distrust().empty()) throw StartError(signer->distrust() + kWayOn);
+  if (signer && !signer->distrust().empty())
+    throw StartError(signer->distrust() + remedy_for_checkpoint(connection, options));
   const auto last = last_checkpoint_file(options.database.data_directory);
   const bool is_of_another = !signer && std::filesystem::exists(last);
   // Callers would find no limits at all.
@@ -62,6 +80,7 @@ ServerHost server_host(const ServeOptions& options, const ServiceDatabase& datab
     return load_definitions(options.definitions, compiled_types(), to_warn(log));
   };
   host.load_limits = [&] { return load_limits(options.limits); };
+  host.wal_is_full = [&] { return database.wal_is_full(); };
   host.wait_for_stop = [&] {
     signals.wait();
     return signals.name();

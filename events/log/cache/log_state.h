@@ -61,8 +61,6 @@ class LogState {
     /// This process is writing one of them just now: others may have seen in the database what is
     /// not here yet.
     bool being_written = false;
-    /// Set by a stale read: the time since this was last known to be current.
-    std::optional<std::chrono::seconds> age = {};
   };
   std::optional<Found> find(const std::vector<std::string>& streams);
 

@@ -1,14 +1,19 @@
 #include "events/log/cache/state_reader.h"
 
+#include <algorithm>
 #include <limits>
 #include <map>
 
+#include "events/log/cache/stale_reads.h"
 #include "events/log/cache/state_query.h"
 
 namespace writ {
 namespace {
 
 constexpr std::size_t kQueries = 2;  // one answers while the next crowd gathers
+// One at a time: the more reads share a freshness check, the less each costs.
+constexpr std::size_t kFreshnessChecks = 1;
+constexpr std::chrono::milliseconds kStaleAfter{1000};  // of waiting for the database
 constexpr std::size_t kAll = std::numeric_limits<std::ptrdiff_t>::max();
 constexpr std::size_t kMostLoads = 32;  // in one query: bounds what it brings
 
@@ -23,7 +28,8 @@ StateReader::StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, 
     : state_(std::move(state)),
       pool_(pool),
       lone_(lone),
-      heads_(kQueries, kAll, [this](const auto& all, auto deadline) { run(all, deadline); }),
+      heads_(kFreshnessChecks, kAll,
+             [this](const auto& all, auto deadline) { run(all, deadline); }),
       loads_(kQueries, kMostLoads, [this](const auto& all, auto deadline) { run(all, deadline); }) {
 }
 
@@ -31,7 +37,34 @@ LogState::Found StateReader::read(const std::vector<std::string>& streams,
                                   std::chrono::steady_clock::time_point deadline) {
   auto found = state_->find(streams);
   if (found && !found->being_written && is_alone()) return *std::move(found);
-  return ask(streams, deadline);
+  StaleReads* const stale = StaleReads::current();
+  return found && stale != nullptr ? ask_or_fall_back(streams, deadline, *stale)
+                                   : ask(streams, deadline);
+}
+
+/// A circuit breaker: during an outage only one read a second waits for the database.
+LogState::Found StateReader::ask_or_fall_back(const std::vector<std::string>& streams,
+                                              std::chrono::steady_clock::time_point deadline,
+                                              StaleReads& stale) {
+  using Clock = std::chrono::steady_clock;
+  const auto now = Clock::now();
+  auto retry_at = retry_at_.load();
+  if (failed_at_.load() <= state_->current_at() ||
+      (now >= retry_at && retry_at_.compare_exchange_strong(retry_at, now + kStaleAfter))) {
+    try {
+      return ask(streams, now + std::min<Clock::duration>(kStaleAfter, (deadline - now) / 2));
+    } catch (const WritingStopped&) {
+      throw;
+    } catch (const StorageUnavailable&) {
+    } catch (const DeadlineExceeded&) {
+    }
+    failed_at_ = now;
+  }
+  const auto age = std::chrono::ceil<std::chrono::seconds>(Clock::now() - state_->current_at());
+  auto found = state_->find(streams);
+  if (!found || age > stale.max_age) return ask(streams, deadline);
+  stale.age = age;
+  return *std::move(found);
 }
 
 LogState::Found StateReader::recall(const std::vector<std::string>& streams,

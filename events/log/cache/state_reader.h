@@ -13,6 +13,8 @@
 
 namespace writ {
 
+class StaleReads;
+
 /// Reads the newest events of streams from the state in memory. It sees every write, by any
 /// process, that was answered before the read began.
 ///
@@ -24,7 +26,7 @@ class StateReader {
   /// The connections of `pool` have run prepare_state_query. `lone` is null where others may write.
   StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, LoneWriter* lone);
 
-  /// Throws DeadlineExceeded, StorageUnavailable and StorageError.
+  /// Throws DeadlineExceeded, StorageUnavailable and StorageError. See also StaleReads.
   LogState::Found read(const std::vector<std::string>& streams,
                        std::chrono::steady_clock::time_point deadline);
 
@@ -39,6 +41,9 @@ class StateReader {
   struct Question;
   LogState::Found ask(const std::vector<std::string>& streams,
                       std::chrono::steady_clock::time_point deadline);
+  LogState::Found ask_or_fall_back(const std::vector<std::string>& streams,
+                                   std::chrono::steady_clock::time_point deadline,
+                                   StaleReads& stale);
   void run(const SharedQueries::Questions& questions,
            std::chrono::steady_clock::time_point deadline);
 
@@ -46,7 +51,9 @@ class StateReader {
   ConnectionPool& pool_;
   LoneWriter* const lone_;
   std::atomic<int> alone_since_ = 0;  // as `lone_` counts it
-  SharedQueries heads_;               // that ask for nothing else: one answer is for all
+  // Of reads that may be stale: when one last failed, and when the next one may try again.
+  std::atomic<std::chrono::steady_clock::time_point> failed_at_{}, retry_at_{};
+  SharedQueries heads_;  // that ask for nothing else: one answer is for all
   SharedQueries loads_;
 };
 

@@ -23,7 +23,7 @@ Timestamp try_to_write(Connection& connection, const std::vector<StreamKind>& ki
 /// for an error that may concern only one change.
 std::string why_nothing_can_be_written(const std::string& sqlstate);
 
-/// PostgreSQL panics when it cannot extend its WAL, and libpq drops the error code then.
+/// PostgreSQL panics when it cannot extend its WAL; only the message survives the lost connection.
 bool says_wal_is_full(const ConnectionLost& error);
 
 }  // namespace writ

@@ -19,6 +19,7 @@ import {setting} from './setting.js';
 import {endSession, ssoLink, usesSso} from './sso.js';
 import {texts, language} from './texts.js';
 import {absolute, inUtc, moment, pointOf, showUtc} from './time.js';
+import {warningBanner} from './warnings.js';
 
 const SCREENS = {access, scope, setting, changes, change, compare, resources, log};
 const RETRY_MS = 3000;
@@ -43,7 +44,7 @@ function frame() {
       h('header', {class: 'top'},
           h('a', {class: 'brand', href: HOME.pathname}, h('img', {src: new URL('icon.svg', HOME).pathname, alt: '', width: 24, height: 24}), texts.product),
           nav, h('button', {type: 'button', class: 'quiet', popovertarget: 'travel'}, texts.travel), travel, person),
-      main);
+      warningBanner, main);
 }
 
 function showNavigation(name) {
