@@ -95,6 +95,12 @@ writ_test(customer_flow
   LIBRARIES acceptance_support
   LABELS acceptance)
 
+# The same in the other read mode.
+writ_add_test(customer_flow_from_table COMMAND $<TARGET_FILE:customer_flow> --catch_system_errors=no
+  ENVIRONMENT WRIT_TEST_READ_FROM=table LABELS acceptance)
+writ_add_test(random_histories_from_table COMMAND $<TARGET_FILE:audit_tests> --run_test=random_histories --catch_system_errors=no
+  ENVIRONMENT WRIT_TEST_READ_FROM=table LABELS acceptance full)
+
 writ_test(operate_tests
   SOURCES
     operations/operate_test.cc

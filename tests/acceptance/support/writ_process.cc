@@ -23,6 +23,8 @@ constexpr std::chrono::seconds kStartLimit{60};
 ChildOptions options_of(std::vector<std::string> arguments,
                         std::map<std::string, std::string> environment) {
   environment.try_emplace("WRIT_LISTEN", "127.0.0.1:0");  // the default port may be taken
+  if (const char* const source = std::getenv("WRIT_TEST_READ_FROM"))
+    environment.try_emplace("WRIT_READ_FROM", source);
   return {std::move(arguments), std::move(environment), {"PG", "WRIT_"}};
 }
 
