@@ -6,8 +6,8 @@
 
 #include "service/resources/api/print.h"
 #include "service/resources/conditions.h"
+#include "service/resources/write/generated_names.h"
 #include "service/resources/write/object.h"
-#include "service/resources/write/prepare.h"
 
 namespace writ {
 namespace {
@@ -191,7 +191,7 @@ std::vector<CheckedObject> check_objects(const std::vector<Definition>& types,
     create.body = object;
     try {
       set_namespace(create);
-      create.name = names_of(write).front().name;
+      create.name = name_of(write, 0);
       make(std::move(create), all.size(), one);
     } catch (const ResourceError& e) {
       std::ranges::move(messages_of(e), std::back_inserter(one.checked.faults));

@@ -16,9 +16,6 @@ struct EvictionSearch {
   std::size_t read_by_rules = 0;         ///< Candidates on earlier pages that the write reads.
 };
 
-/// Thrown by `prepare`: the search has moved to another page. Prepare again with a new reader.
-struct NextEvictionPage {};
-
 /// The batches in which a write loads objects that the client did not name. Kept from one
 /// preparation of the write to the next.
 struct WriteBatching {

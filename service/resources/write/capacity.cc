@@ -25,14 +25,14 @@ struct Growth {
 class Room {
  public:
   Room(const ResourceWrite& write, const std::map<std::string, ChangedSize>& changed,
-       ObjectView& view, Reader& reader, ResourceReads& reads)
+       ObjectView& view, WriteReader& reader, ResourceReads& reads)
       : write_(write), changed_(changed), view_(view), reader_(reader), reads_(reads) {}
 
-  std::vector<std::string> make(WriteBatching& batching) {
+  std::optional<std::vector<std::string>> make(WriteBatching& batching) {
     find_quotas();
-    if (quotas_.all.empty() || is_surely_enough()) return {};
+    if (quotas_.all.empty() || is_surely_enough()) return std::vector<std::string>();
     count();
-    if (quotas_.are_met()) return {};
+    if (quotas_.are_met()) return std::vector<std::string>();
     return choose_evictions(write_, quotas_, view_, reader_, reads_, batching);
   }
 
@@ -105,7 +105,7 @@ class Room {
   const ResourceWrite& write_;
   const std::map<std::string, ChangedSize>& changed_;
   ObjectView& view_;
-  Reader& reader_;
+  WriteReader& reader_;
   ResourceReads& reads_;
   Quotas quotas_;
 };
@@ -118,11 +118,11 @@ std::int64_t status_bytes(const JsonValue& object) {
   return status == nullptr ? 0 : std::ssize(kName) + std::ssize(json_text(*status));
 }
 
-std::vector<std::string> make_room(const ResourceWrite& write,
-                                   const std::map<std::string, ChangedSize>& changed,
-                                   ObjectView& view, Reader& reader, ResourceReads& reads,
-                                   WriteBatching& batching) {
-  if (!write.limits || !write.limits->has_any()) return {};
+std::optional<std::vector<std::string>> make_room(const ResourceWrite& write,
+                                                  const std::map<std::string, ChangedSize>& changed,
+                                                  ObjectView& view, WriteReader& reader,
+                                                  ResourceReads& reads, WriteBatching& batching) {
+  if (!write.limits || !write.limits->has_any()) return std::vector<std::string>();
   return Room(write, changed, view, reader, reads).make(batching);
 }
 

@@ -31,11 +31,12 @@ std::int64_t status_bytes(const JsonValue& object);
 
 /// Finds out whether a write fits into the limits, by its net effect. Returns the streams of the
 /// objects that must be deleted for it: as few as possible, those released first before others.
-/// Throws ResourceError when there are not enough. A write that adds nothing always fits. A status
-/// has a small allowance, so that an object can finish at a full quota.
-std::vector<std::string> make_room(const ResourceWrite& write,
-                                   const std::map<std::string, ChangedSize>& changed,
-                                   ObjectView& view, Reader& reader, ResourceReads& reads,
-                                   WriteBatching& batching);
+/// Nothing while the search is unfinished. Throws ResourceError when there are not enough. A write
+/// that adds nothing always fits. A status has a small allowance, so that an object can finish at a
+/// full quota.
+std::optional<std::vector<std::string>> make_room(const ResourceWrite& write,
+                                                  const std::map<std::string, ChangedSize>& changed,
+                                                  ObjectView& view, WriteReader& reader,
+                                                  ResourceReads& reads, WriteBatching& batching);
 
 }  // namespace writ

@@ -34,7 +34,6 @@ class DeletionPlanner {
       if (deleted_[i].policy != Propagation::kOrphan) visit(i, &DeletionPlanner::cascade);
     for (std::size_t i = 0; i < deleted_.size(); ++i)
       if (deleted_[i].policy == Propagation::kOrphan) visit(i, &DeletionPlanner::orphan);
-    if (cache_miss_) throw NotAtHand();
     for (const JsonValue* object : view_.changed_objects())
       if (is_terminating(*object)) block_owners(*object);
     std::for_each(deleted_.rbegin(), deleted_.rend(), [this](const Deleted& one) { finish(one); });
@@ -74,16 +73,10 @@ class DeletionPlanner {
     deleted_.push_back(std::move(one));
   }
 
-  /// Goes on after a cache miss, so that all misses are loaded together.
   void visit(std::size_t place, void (DeletionPlanner::*act)(const Deleted&, const std::string&)) {
     const Deleted owner = deleted_[place];  // the list grows
-    for (const std::string& dependent : view_.owned_by(uid_of(object_of(owner.stream)))) {
-      try {
-        if (!planned_.contains(dependent)) (this->*act)(owner, dependent);
-      } catch (const NotAtHand&) {
-        cache_miss_ = true;
-      }
-    }
+    for (const std::string& dependent : view_.owned_by(uid_of(object_of(owner.stream))))
+      if (!planned_.contains(dependent)) (this->*act)(owner, dependent);
   }
 
   void cascade(const Deleted& owner, const std::string& stream) {
@@ -177,7 +170,6 @@ class DeletionPlanner {
   std::set<std::string> planned_;                             // streams: deleted or orphaned
   std::set<std::string> held_;                                // uids: a rule keeps a dependent
   std::set<std::string> blocked_;                             // uids: a dependent is terminating
-  bool cache_miss_ = false;
 };
 
 }  // namespace

@@ -2,6 +2,8 @@
 
 #include <algorithm>
 #include <set>
+#include <span>
+#include <utility>
 
 #include "projections/resources/life_index.h"
 #include "projections/resources/table.h"
@@ -17,7 +19,7 @@ constexpr std::int64_t kMaxCandidateBytes = 1 << 20;  // loaded for one page, an
 
 class Eviction {
  public:
-  Eviction(const ResourceWrite& write, Quotas& quotas, ObjectView& view, Reader& reader,
+  Eviction(const ResourceWrite& write, Quotas& quotas, ObjectView& view, WriteReader& reader,
            ResourceReads& reads, WriteBatching& batching)
       : write_(write),
         quotas_(quotas),
@@ -34,20 +36,23 @@ class Eviction {
         for (std::string& uid : references(*object)) referenced_.insert(std::move(uid));
   }
 
-  std::vector<std::string> choose() {
+  std::optional<std::vector<std::string>> choose() {
     const bool has_earlier = !search_.chosen.empty();
     for (const ReleasedResource& one : search_.chosen) count(one, -1);
-    if (!is_done()) search_page();
+    if (!is_done() && !search_page()) return std::nullopt;
     quotas_.require(why_not_enough());
     drop_unneeded();
-    if (has_earlier) check_chosen_again();
+    if (has_earlier && !check_chosen_again()) return std::nullopt;
     reads_.evicted = {write_.instance, referring_, uids_of(search_.chosen)};
+    return chosen_streams();
+  }
+
+ private:
+  std::vector<std::string> chosen_streams() const {
     std::vector<std::string> streams(search_.chosen.size());
     std::ranges::transform(search_.chosen, streams.begin(), stream_of);
     return streams;
   }
-
- private:
   static std::string stream_of(const ReleasedResource& one) {
     return std::string(kResourceStreamPrefix) + one.key;
   }
@@ -78,25 +83,44 @@ class Eviction {
     referenced_.merge(find_referenced(reader_, write_.instance, referring_, uids_of(candidates)));
   }
 
-  void search_page() {
+  /// False when the search must continue.
+  bool search_page() {
     const auto released = indexes(kReleasedIndex, [&](const ResourceType& type) {
       return quotas_.lack_room_for(qualified_kind(type));
     });
-    if (released.empty()) return;
+    if (released.empty()) return true;
     const auto page = find_released(reader_, released, release_text(write_.now), search_.after,
                                     search_.page_size);
     find_references(page);
     batching_.loaded_candidates = 0;
     std::size_t examined = 0;
     while (examined < page.size() && !is_done() && loaded_bytes_ < kMaxCandidateBytes &&
-           batching_.loaded_candidates < batching_.max_candidates)
+           batching_.loaded_candidates < batching_.max_candidates) {
+      // The first candidate usually does. Once it has not, load the rest of the page.
+      if (batching_.loaded_candidates == 1 && !std::exchange(prefetched_, true))
+        prefetch(std::span(page).subspan(examined));
       examine(page[examined++]);
-    if (cache_miss_) throw NotAtHand();
-    if (is_done() || (examined == page.size() && examined < search_.page_size)) return;
+    }
+    if (view_.misses() > 0) return false;
+    if (is_done() || (examined == page.size() && examined < search_.page_size)) return true;
     search_.after = page[examined - 1].cursor;
     search_.page_size = std::clamp(2 * examined, EvictionSearch().page_size, kMaxCandidateRows);
     batching_.eviction = std::move(search_);
-    throw NextEvictionPage();
+    return false;
+  }
+
+  void prefetch(std::span<const ReleasedResource> candidates) {
+    std::vector<std::string> streams;
+    std::int64_t bytes = loaded_bytes_;
+    for (const ReleasedResource& one : candidates) {
+      if (referenced_.contains(one.uid)) continue;
+      bytes += one.bytes;
+      if (bytes > kMaxCandidateBytes || streams.size() + 1 >= batching_.max_candidates) break;
+      streams.push_back(stream_of(one));
+    }
+    batching_.loaded_candidates += streams.size();  // for `shrink`, if they are too much
+    reader_.prefetch(streams);
+    batching_.loaded_candidates -= streams.size();
   }
 
   void examine(const ReleasedResource& one) {
@@ -107,16 +131,12 @@ class Eviction {
     }
     ++batching_.loaded_candidates;
     loaded_bytes_ += one.bytes;
-    try {
-      if (!is_evictable(one)) {
-        any_kept_ = true;
-        return;
-      }
-    } catch (const NotAtHand&) {
-      cache_miss_ = true;
-      // The first candidates usually do. Once one has not, load the whole page.
-      if (any_kept_) return;
+    const std::size_t misses = view_.misses();
+    if (!is_evictable(one)) {
+      any_kept_ = true;
+      return;
     }
+    if (any_kept_ && view_.misses() > misses) return;  // to collect the misses of the whole page
     count(one, -1);
     search_.chosen.push_back(one);
   }
@@ -134,7 +154,7 @@ class Eviction {
       return false;
     try {
       return retention.release_at(object).value_or(write_.now) < write_.now &&
-             (!retention.can_evict || retention.can_evict(object, view_));
+             view_.can_evict(retention, object);
     } catch (const ResourceError&) {  // these three come from the reader, not from the rule
       throw;
     } catch (const ConnectError&) {
@@ -159,18 +179,15 @@ class Eviction {
   }
 
   /// What earlier pages have read is forgotten. Starts over if another write has got in between.
-  void check_chosen_again() {
+  bool check_chosen_again() {
     find_references(search_.chosen);
+    reader_.prefetch(chosen_streams());
     for (const ReleasedResource& one : search_.chosen) {
-      try {
-        if (!referenced_.contains(one.uid) && !is_read(one) && is_evictable(one)) continue;
-        batching_.eviction = {};
-        throw NextEvictionPage();
-      } catch (const NotAtHand&) {
-        cache_miss_ = true;
-      }
+      if (!referenced_.contains(one.uid) && !is_read(one) && is_evictable(one)) continue;
+      batching_.eviction = {};
+      return false;
     }
-    if (cache_miss_) throw NotAtHand();
+    return view_.misses() == 0;
   }
 
   std::string why_not_enough() const {
@@ -185,7 +202,7 @@ class Eviction {
   const ResourceWrite& write_;
   Quotas& quotas_;
   ObjectView& view_;
-  Reader& reader_;
+  WriteReader& reader_;
   ResourceReads& reads_;
   WriteBatching& batching_;
   EvictionSearch search_;  // a copy: a cache miss repeats the page
@@ -193,14 +210,15 @@ class Eviction {
   std::set<std::string> read_;        // streams that the write itself has read
   std::set<std::string> referenced_;  // uids
   std::int64_t loaded_bytes_ = 0;
-  bool cache_miss_ = false, any_kept_ = false;
+  bool prefetched_ = false, any_kept_ = false;
 };
 
 }  // namespace
 
-std::vector<std::string> choose_evictions(const ResourceWrite& write, Quotas& quotas,
-                                          ObjectView& view, Reader& reader, ResourceReads& reads,
-                                          WriteBatching& batching) {
+std::optional<std::vector<std::string>> choose_evictions(const ResourceWrite& write, Quotas& quotas,
+                                                         ObjectView& view, WriteReader& reader,
+                                                         ResourceReads& reads,
+                                                         WriteBatching& batching) {
   return Eviction(write, quotas, view, reader, reads, batching).choose();
 }
 

@@ -10,10 +10,11 @@
 namespace writ {
 
 /// Chooses released objects until `quotas` are met: as few as possible, oldest release first.
-/// Returns their streams. Throws ResourceError when there are not enough, NotAtHand, and
-/// NextEvictionPage.
-std::vector<std::string> choose_evictions(const ResourceWrite& write, Quotas& quotas,
-                                          ObjectView& view, Reader& reader, ResourceReads& reads,
-                                          WriteBatching& batching);
+/// Returns their streams; nothing after a cache miss, or when the search moves to another page.
+/// Throws ResourceError when there are not enough.
+std::optional<std::vector<std::string>> choose_evictions(const ResourceWrite& write, Quotas& quotas,
+                                                         ObjectView& view, WriteReader& reader,
+                                                         ResourceReads& reads,
+                                                         WriteBatching& batching);
 
 }  // namespace writ

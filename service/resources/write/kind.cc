@@ -12,7 +12,7 @@ namespace {
 using ResourceBody = std::shared_ptr<ResourceCommand>;
 
 /// Throws TooSlowUnderLock after a while: rules may make thousands of round trips.
-class TimedReader final : public Reader {
+class TimedReader final : public WriteReader {
  public:
   explicit TimedReader(Reader& reader) : reader_(reader) {}
 
@@ -46,14 +46,15 @@ Decision decide(ResourceCommand& command, Reader& reader) {
     if (!command.insist) return Rejected{ResourcesMoved()};
     try {
       TimedReader timed(reader);
-      command.prepared = prepare(*command.write, *command.definitions, timed, command.batching);
+      PrepareResult again = prepare(*command.write, *command.definitions, timed, command.batching);
+      // A long search for objects to evict must not hold the log.
+      if (!std::holds_alternative<PreparedWrite>(again)) return Rejected{ResourcesMoved()};
+      command.prepared = std::get<PreparedWrite>(std::move(again));
       const auto& refusal = command.prepared.refusal;
       if (refusal && refusal->status == 413 && command.batching.shrink())
         return Rejected{ResourcesMoved()};  // it may fit in smaller batches
     } catch (const TooSlowUnderLock& slow) {
       return Rejected{slow};
-    } catch (const NextEvictionPage&) {  // a long search must not hold the log
-      return Rejected{ResourcesMoved()};
     }
   }
   for (const ResourceOperation& operation : command.write->operations)
@@ -61,7 +62,7 @@ Decision decide(ResourceCommand& command, Reader& reader) {
       return Rejected{
           ResourceError(410, "Gone", "Erased", "the version to revert to was just erased")};
   if (command.prepared.refusal) return Rejected{*command.prepared.refusal};
-  if (command.dry_run) return Rejected{WouldBeWritten()};
+  if (command.dry_run) return std::vector<NewEvent>();
   return command.prepared.events;
 }
 

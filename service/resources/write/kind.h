@@ -17,7 +17,7 @@ struct ResourceCommand {
   /// What to do when the log has changed since: prepare the write again under the log's lock,
   /// instead of refusing it. Then `prepared` is what was written.
   bool insist = false;
-  bool dry_run = false;         ///< Refuse it with WouldBeWritten where it would be accepted.
+  bool dry_run = false;         ///< It is accepted without its events.
   WriteBatching batching = {};  ///< As `prepared` has left it.
 };
 
@@ -25,8 +25,6 @@ struct ResourceCommand {
 struct ResourcesMoved {};
 /// The same, after its look-ups took too long to prepare it again under the log's lock.
 struct TooSlowUnderLock {};
-/// Refuses a dry run that found no other error.
-struct WouldBeWritten {};
 
 /// Decides resources commands: whether everything that they were prepared with is still true. They
 /// are rejected with one of these or a ResourceError, or fail with DefinitionChanged. `in_code` are

@@ -130,6 +130,10 @@ std::string resource_stream(const std::string& instance, const ResourceName& nam
   return stream += name.name;
 }
 
+std::string name_in_instance(const std::string& stream) {
+  return stream.substr(stream.find('/', kResourceStreamPrefix.size()) + 1);
+}
+
 std::string with_resource_version(std::string_view text, const std::string& version) {
   // The text is sorted, and in metadata only the uid comes after the resourceVersion. So the
   // resourceVersion is inserted before the uid.

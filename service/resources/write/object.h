@@ -12,6 +12,9 @@ namespace writ {
 /// The name of an object's stream.
 std::string resource_stream(const std::string& instance, const ResourceName& name);
 
+/// TYPE/NAMESPACE/NAME, as people name an object.
+std::string name_in_instance(const std::string& stream);
+
 /// A stored object as clients see it: with its resourceVersion. `text` is the canonical text of an
 /// object with a uid.
 std::string with_resource_version(std::string_view text, const std::string& version);

@@ -66,19 +66,42 @@ ObjectView::Object& ObjectView::find(const std::string& stream) {
   return objects_.emplace(stream, std::move(object)).first->second;
 }
 
+ObjectView::Object& ObjectView::find(const ResourceName& name) {
+  return find(resource_stream(instance_, name));
+}
+
 std::vector<std::string> ObjectView::load(const std::vector<std::string>& keys) {
-  std::vector<std::string> uids;
-  bool all_at_hand = true;
-  for (const std::string& key : keys) {
-    try {
-      if (const auto& object = find(stream_of_key(key)).value)
-        uids.emplace_back(object->text_at({"metadata", "uid"}));
-    } catch (const NotAtHand&) {  // the next ones are wanted, too
-      all_at_hand = false;
-    }
-  }
-  if (!all_at_hand) throw NotAtHand();
+  std::vector<std::string> streams(keys.size()), uids;
+  std::ranges::transform(keys, streams.begin(), stream_of_key);
+  reader_.prefetch(streams);
+  for (const std::string& stream : streams)
+    if (const auto& object = find(stream).value)
+      uids.emplace_back(object->text_at({"metadata", "uid"}));
   return uids;
+}
+
+std::optional<RuleRefusal> ObjectView::validate(const KnownDefinition& type,
+                                                const ResourceChange& change) {
+  try {
+    if (type.validate) return type.validate(change, *this);
+  } catch (const StopRule&) {
+    ++misses_;
+  }
+  return std::nullopt;
+}
+
+bool ObjectView::can_evict(const ResourceRetention& retention, const JsonValue& object) {
+  try {
+    if (retention.can_evict) return retention.can_evict(object, *this);
+  } catch (const StopRule&) {
+    ++misses_;
+  }
+  return true;
+}
+
+ObjectView::Object& ObjectView::find_for_rule(const std::string& stream) {
+  if (reader_.defers_stream(stream)) throw StopRule();
+  return find(stream);
 }
 
 std::set<std::string> ObjectView::listed() const {
@@ -159,8 +182,8 @@ std::vector<const JsonValue*> ObjectView::unchanged(const KnownDefinition& type,
 const JsonValue* ObjectView::get(std::string_view api_version, std::string_view kind,
                                  std::string_view name_space, std::string_view name) {
   const KnownDefinition& type = type_of(api_version, kind);
-  const Object& object =
-      find(resource_stream(instance_, {type.type, std::string(name_space), std::string(name)}));
+  const Object& object = find_for_rule(
+      resource_stream(instance_, {type.type, std::string(name_space), std::string(name)}));
   return object.value ? &*object.value : nullptr;
 }
 
@@ -170,9 +193,10 @@ const JsonValue* ObjectView::get(std::string_view api_version, std::string_view 
   for (const JsonValue* object : changed(type))
     if (object->text_at({"metadata", "uid"}) == uid) return object;
   if (!is_uid(uid)) return nullptr;
+  if (reader_.defers_uid(std::string(uid))) throw StopRule();
   const std::optional<std::string> key = key_of_uid(reader_, std::string(uid));
   if (!key || !key->starts_with(type_key(type) + "/")) return nullptr;
-  const Object& object = find(stream_of_key(*key));
+  const Object& object = find_for_rule(stream_of_key(*key));
   return object.value && object.value->text_at({"metadata", "uid"}) == uid ? &*object.value
                                                                            : nullptr;
 }

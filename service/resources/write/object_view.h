@@ -16,9 +16,9 @@ namespace writ {
 
 /// The objects that a write sees: those in the log, with the changes of earlier operations. Records
 /// everything that was read.
-class ObjectView final : public ResourceLookup {
+class ObjectView final : private ResourceLookup {
  public:
-  ObjectView(const std::string& instance, const Definitions& definitions, Reader& reader,
+  ObjectView(const std::string& instance, const Definitions& definitions, WriteReader& reader,
              ResourceReads& reads)
       : instance_(instance), definitions_(definitions), reader_(reader), reads_(reads) {}
 
@@ -32,6 +32,7 @@ class ObjectView final : public ResourceLookup {
   };
   /// By the name of its stream. Stays where it is.
   Object& find(const std::string& stream);
+  Object& find(const ResourceName& name);
   /// Loads these objects, and returns the uids of those that exist.
   std::vector<std::string> load(const std::vector<std::string>& keys);
   /// The streams of the loaded objects that an object owns and that are not being deleted.
@@ -56,6 +57,18 @@ class ObjectView final : public ResourceLookup {
   /// Stores the new state for later operations.
   void set(const std::string& stream, const KnownDefinition* type, std::optional<JsonValue> value);
 
+  // These run a type's rules. A rule that meets a deferred cache miss passes and counts in
+  // `misses`; the preparation must then be repeated.
+  std::optional<RuleRefusal> validate(const KnownDefinition& type, const ResourceChange& change);
+  bool can_evict(const ResourceRetention& retention, const JsonValue& object);
+  std::size_t misses() const { return misses_; }
+
+ private:
+  /// The public ResourceLookup cannot return a miss, so this stops the rule. It never leaves the
+  /// class.
+  struct StopRule {};
+  Object& find_for_rule(const std::string& stream);
+
   const JsonValue* get(std::string_view api_version, std::string_view kind,
                        std::string_view name_space, std::string_view name) override;
   const JsonValue* get(std::string_view api_version, std::string_view kind,
@@ -66,8 +79,6 @@ class ObjectView final : public ResourceLookup {
                                      std::string_view index, std::string_view value,
                                      std::size_t limit, bool descending,
                                      std::string_view name_space) override;
-
- private:
   const KnownDefinition& type_of(std::string_view api_version, std::string_view kind) const;
   std::string type_key(const KnownDefinition& type) const;
   /// The objects of a type that this write has changed.
@@ -78,8 +89,9 @@ class ObjectView final : public ResourceLookup {
 
   const std::string& instance_;
   const Definitions& definitions_;
-  Reader& reader_;
+  WriteReader& reader_;
   ResourceReads& reads_;
+  std::size_t misses_ = 0;
   std::map<std::string, Object> objects_;
   std::map<std::string, const KnownDefinition*> changed_;  // streams
   // Streams by the uids of their owners, also of those that have gone.

@@ -45,8 +45,10 @@ const JsonValue* find_named(ObjectView& view, const JsonValue& object, const Jso
   const KnownDefinition* const type = view.definitions().find_kind(api_version, kind);
   if (type == nullptr) return nullptr;
   const std::string_view name_space = object.text_at({"metadata", "namespace"});
-  return view.get(api_version, kind, type->namespaced ? name_space : "",
-                  reference.text_at({"name"}));
+  const ResourceName name{type->type, std::string(type->namespaced ? name_space : ""),
+                          std::string(reference.text_at({"name"}))};
+  const auto& owner = view.find(name).value;
+  return owner ? &*owner : nullptr;
 }
 
 }  // namespace

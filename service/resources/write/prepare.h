@@ -1,8 +1,8 @@
 #pragma once
 
-#include <map>
 #include <optional>
 #include <string>
+#include <variant>
 #include <vector>
 
 #include "events/log/stream_kind.h"
@@ -11,36 +11,10 @@
 #include "service/resources/definitions.h"
 #include "service/resources/operation.h"
 #include "service/resources/write/batching.h"
+#include "service/resources/write/read_set.h"
+#include "service/resources/write/write_reader.h"
 
 namespace writ {
-
-/// Everything that a write was prepared with. As long as none of it has changed, the write is
-/// correct.
-struct ResourceReads {
-  std::map<std::string, Position> streams;  ///< Of their last events; 0: none.
-  std::map<std::string, Position> types;    ///< The same of types, where objects were listed.
-  /// What the objects that are deleted own.
-  struct Owned {
-    std::string instance;
-    std::vector<std::string> by;  ///< Uids; none: nothing was looked for.
-    OwnedResources found;
-  } owned;
-  /// Owners whose terminating dependents were looked for, and when.
-  struct Foreground {
-    std::vector<std::string> uids;
-    Position as_of;
-  } foreground;
-  /// The evicted objects, to which nothing may refer.
-  struct Evicted {
-    std::string instance;
-    std::vector<IndexOfType> referring;
-    std::vector<std::string> uids;
-  } evicted;
-
-  /// A type may be read at several moments: the first one counts.
-  void note_type(const std::string& type, Position position);
-  bool are_true(Reader& reader) const;
-};
 
 /// A prepared write: everything needed to append it, made where nobody else waits.
 struct PreparedWrite {
@@ -57,21 +31,18 @@ struct PreparedWrite {
   ResourceReads reads;
 };
 
-/// Thrown by a Reader that has not loaded a stream; it has noted that it is needed.
-struct NotAtHand {};
+/// A rule needs objects that the reader has deferred. Load them and prepare again.
+struct CacheMiss {};
+/// The search for objects to evict has moved to another page. Prepare again with a new reader.
+struct NextEvictionPage {};
+using PrepareResult = std::variant<PreparedWrite, CacheMiss, NextEvictionPage>;
 
 /// Prepares a write from what `reader` finds; the operations must have names. Each operation sees
-/// those before it. If the reader throws NotAtHand, the other operations are still processed, to
-/// find out what else must be loaded; then ignore the result. Throws DefinitionChanged when the log
-/// has a newer definition of a type that is written or listed, what the reader throws otherwise,
-/// NextEvictionPage and CorruptLog. Calls `reserve` before a patch or a default makes an object
-/// grow.
-PreparedWrite prepare(const ResourceWrite& write, const Definitions& definitions, Reader& reader,
-                      WriteBatching& batching, const ReserveMemory& reserve = {});
-
-/// The object of each operation, with generated names.
-std::vector<ResourceName> names_of(const ResourceWrite& write);
-/// The streams that a write always reads.
-std::vector<std::string> streams_of(const ResourceWrite& write);
+/// those before it. Throws DefinitionChanged when the log has a newer definition of a type that is
+/// written or listed, what the reader throws, and CorruptLog. Calls `reserve` before a patch or a
+/// default makes an object grow.
+PrepareResult prepare(const ResourceWrite& write, const Definitions& definitions,
+                      WriteReader& reader, WriteBatching& batching,
+                      const ReserveMemory& reserve = {});
 
 }  // namespace writ

@@ -6,7 +6,6 @@
 #include "projections/resources/lookup.h"
 #include "schema/json/parsed_size.h"
 #include "service/resources/error.h"
-#include "service/resources/write/prepare.h"
 #include "service/rpc/error.h"
 
 namespace writ {
@@ -18,12 +17,18 @@ constexpr std::size_t kWorkingCopies = 3;  // of the object that is being change
 
 }  // namespace
 
-void ReaderHere::load(const std::vector<std::string>& streams) {
+void ReaderHere::prefetch(const std::vector<std::string>& streams) {
   context_.check_deadline();
-  const LogState::Found found = events_.recall(streams, context_.deadline);
+  std::vector<std::string> wanted;
+  for (const std::string& stream : streams)
+    if (!known_.contains(stream)) wanted.push_back(stream);
+  if (wanted.empty()) return;
+  std::ranges::sort(wanted);
+  wanted.erase(std::unique(wanted.begin(), wanted.end()), wanted.end());
+  const LogState::Found found = events_.recall(wanted, context_.deadline);
   std::vector<std::string_view> texts;
-  for (std::size_t i = 0; i < streams.size(); ++i) {
-    known_[streams[i]] = found.latest[i];
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    known_[wanted[i]] = found.latest[i];
     if (found.latest[i]) texts.push_back(found.latest[i]->payload);
   }
   count(texts);
@@ -56,8 +61,19 @@ void ReaderHere::reserve() {
   }
 }
 
-bool ReaderHere::load_missing() {
-  if (missing_.empty() && missing_uids_.empty()) return false;
+bool ReaderHere::defers_stream(const std::string& stream) {
+  if (rounds_ >= kMaxBatchedRounds || known_.contains(stream)) return false;
+  missing_.push_back(stream);
+  return true;
+}
+
+bool ReaderHere::defers_uid(const std::string& uid) {
+  if (rounds_ >= kMaxBatchedRounds || answers_.contains({kKeyOfUid, {uid}})) return false;
+  missing_uids_.push_back(uid);
+  return true;
+}
+
+void ReaderHere::load_missing() {
   ++rounds_;
   growth_ = 0;
   if (!missing_uids_.empty()) {
@@ -69,28 +85,19 @@ bool ReaderHere::load_missing() {
       if (const auto key = keys.find(uid); key != keys.end()) rows = {{key->second}};
     }
   }
-  if (!missing_.empty()) load(std::exchange(missing_, {}));
-  return true;
+  prefetch(std::exchange(missing_, {}));
 }
 
 Latest ReaderHere::latest(const StreamName& stream) {
   context_.check_deadline();  // asked for each operation
   if (const auto found = known_.find(stream.value); found != known_.end()) return found->second;
-  if (rounds_ >= kMaxBatchedRounds) {
-    load({stream.value});
-    return known_.at(stream.value);
-  }
-  missing_.push_back(stream.value);
-  throw NotAtHand();
+  prefetch({stream.value});
+  return known_.at(stream.value);
 }
 
 LookupRows ReaderHere::query(const std::string& sql, const std::vector<std::string>& args) {
   const std::pair question(sql, args);
   if (const auto known = answers_.find(question); known != answers_.end()) return known->second;
-  if (sql == kKeyOfUid && rounds_ < kMaxBatchedRounds) {
-    missing_uids_.push_back(args.front());
-    throw NotAtHand();
-  }
   LookupRows rows = pool_.read(
       context_.deadline, [&](Connection& connection) { return look_up(connection, sql, args); });
   std::vector<std::string_view> texts;

@@ -7,23 +7,26 @@
 #include "events/database/connection_pool.h"
 #include "events/log/cache/state_reader.h"
 #include "events/log/stream_kind.h"
+#include "service/resources/write/write_reader.h"
 #include "service/rpc/context.h"
 #include "service/rpc/memory_reservation.h"
 
 namespace writ {
 
 /// Answers the look-ups of a write that is prepared on its caller's thread. Each comes from its own
-/// moment; later somebody must check that nothing has changed. Streams and uids are loaded all at
-/// once: what is missing is noted, and NotAtHand thrown. That starts the preparation again, so
-/// after a few rounds each is loaded when it is asked for: the work stays linear.
-class ReaderHere final : public Reader {
+/// moment; later somebody must check that nothing has changed. What rules look up is deferred and
+/// loaded at once. That starts the preparation again, so after a few rounds nothing is deferred:
+/// the work stays linear.
+class ReaderHere final : public WriteReader {
  public:
   ReaderHere(StateReader& events, ConnectionPool& pool, const RequestContext& context)
       : events_(events), pool_(pool), context_(context), memory_(&context) {}
 
-  void load(const std::vector<std::string>& streams);
-  /// Loads what was missing. False when nothing was missing.
-  bool load_missing();
+  void prefetch(const std::vector<std::string>& streams) override;
+  bool defers_stream(const std::string& stream) override;
+  bool defers_uid(const std::string& uid) override;
+  /// Loads what was deferred.
+  void load_missing();
   /// Reserves memory by which an object grows in this round.
   void reserve_growth(std::size_t bytes);
 

@@ -16,6 +16,7 @@
 #include "schema/text/quote.h"
 #include "schema/text/utf8.h"
 #include "service/api/requests.h"
+#include "service/resources/write/generated_names.h"
 #include "service/resources/write/index_cost.h"
 #include "service/resources/write/kind.h"
 #include "service/resources/write/object.h"
@@ -72,8 +73,8 @@ std::shared_ptr<ResourceWrite> write_of(const RequestContext& context,
                    ? random_bytes(sizeof(Digest))
                    : context.caller.name + '\0' + context.idempotency_key;
   write.operations = std::move(operations);
-  const std::vector<ResourceName> names = names_of(write);
-  for (std::size_t i = 0; i < names.size(); ++i) write.operations[i].name = names[i].name;
+  for (std::size_t i = 0; i < write.operations.size(); ++i)
+    write.operations[i].name = name_of(write, i);
   return std::make_shared<ResourceWrite>(std::move(write));
 }
 
@@ -230,14 +231,15 @@ PreparedWrite ResourceService::prepare_here(const RequestContext& context,
   for (;;) {
     try {
       ReaderHere reader(events_, pool_, context);
-      reader.load(streams_of(write));
       const ReserveMemory reserve = [&](std::size_t bytes) { reader.reserve_growth(bytes); };
-      PreparedWrite prepared = prepare(write, definitions, reader, batching, reserve);
-      while (reader.load_missing())
-        prepared = prepare(write, definitions, reader, batching, reserve);
-      if (!prepared.refusal || !can_shrink(*prepared.refusal)) return prepared;
-    } catch (const NextEvictionPage&) {
-      context.check_deadline();
+      PrepareResult result = prepare(write, definitions, reader, batching, reserve);
+      while (std::holds_alternative<CacheMiss>(result)) {
+        reader.load_missing();
+        result = prepare(write, definitions, reader, batching, reserve);
+      }
+      auto* const prepared = std::get_if<PreparedWrite>(&result);
+      if (prepared != nullptr && (!prepared->refusal || !can_shrink(*prepared->refusal)))
+        return std::move(*prepared);
     } catch (const ResourceError& e) {
       if (!can_shrink(e)) throw;
     }
@@ -294,6 +296,7 @@ ResourceService::Written ResourceService::write(
     body->insist = may_insist && tried >= kTries && processor_time() - begun < kMostWork;
     const Outcome outcome = sequencer_.submit(command_of(context, body));
     if (const auto* accepted = std::get_if<Accepted>(&outcome)) {
+      if (dry_run) return {std::move(body->prepared.results), false};
       if (accepted->replayed) return {read_again(context, *write, accepted->position), false};
       if (body->prepared.unfinished && !write->continues_deletions) {
         const std::lock_guard lock(mutex_);
@@ -305,8 +308,6 @@ ResourceService::Written ResourceService::write(
     const std::any& why = std::get<Rejected>(outcome).why;
     if (const auto* error = std::any_cast<ResourceError>(&why)) throw ResourceError(*error);
     if (std::any_cast<TooSlowUnderLock>(&why) != nullptr) may_insist = false;
-    if (std::any_cast<WouldBeWritten>(&why) != nullptr)
-      return {std::move(body->prepared.results), false};
     context.check_deadline();
   }
 }
@@ -328,7 +329,8 @@ void ResourceService::tell_last(const RequestContext& context, const std::string
 std::vector<ResourceResult> ResourceService::read_again(const RequestContext& context,
                                                         const ResourceWrite& write,
                                                         Position position) {
-  const std::vector<ResourceName> names = names_of(write);
+  std::vector<ResourceName> names;
+  for (const ResourceOperation& operation : write.operations) names.push_back(operation.about());
   std::vector<std::string> streams;
   for (const ResourceName& name : names) streams.push_back(resource_stream(write.instance, name));
   const auto events = pool_.read(context.deadline, [&](Connection& connection) {
