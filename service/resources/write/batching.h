@@ -24,6 +24,7 @@ struct WriteBatching {
   std::size_t loaded_candidates = 0;
   bool defer_cascade = false;  ///< Leaves all dependents to the deletion worker.
   bool loaded_dependents = false;
+  bool under_lock = false;  ///< Prepared in the sequencer, after other commands of its batch.
 
   /// For a write that has read too much. False when smaller batches cannot help.
   bool shrink() {

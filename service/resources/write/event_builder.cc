@@ -91,11 +91,10 @@ void EventBuilder::add(const Target& target, std::string_view type, std::string 
 /// The object's index entries, written with its event. Null: the object is gone.
 void EventBuilder::set_entries(const Target& target, const JsonValue* object, NewEvent& event) {
   const auto& before = view_.find(target.stream).value;
-  const bool with_life = (object != nullptr && has_life_entries(*object)) ||
-                         (before ? has_life_entries(*before) : view_.was_there(target.stream));
+  const bool is_first = prepared_.events.empty() && !batching_.under_lock;
   try {
     prepared_.index_cost +=
-        set_index_entries(target.type, before ? &*before : nullptr, object, with_life, event);
+        set_index_entries(target.type, before ? &*before : nullptr, object, is_first, event);
   } catch (const NotIndexable& e) {
     throw ResourceError::invalid(about(target), "FieldValueInvalid", "", e.what());
   }

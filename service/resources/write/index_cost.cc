@@ -1,5 +1,7 @@
 #include "service/resources/write/index_cost.h"
 
+#include <algorithm>
+#include <set>
 #include "projections/resources/life_index.h"
 #include "projections/resources/table.h"
 #include "service/resources/error.h"
@@ -32,6 +34,36 @@ JsonValue::Object stored_entries(const KnownDefinition& type, const JsonValue* o
   }
 }
 
+/// The entries that only `these` have, by the id of their index and `suffix`.
+JsonValue::Object entries_not_in(const JsonValue::Object& these, const JsonValue::Object& others,
+                                 char suffix) {
+  const auto key_of = [](const JsonValue& entry) {
+    return std::pair<std::string_view, std::string_view>(*entry.array()->front().string(),
+                                                         *entry.array()->back().string());
+  };
+  JsonValue::Object only;
+  for (const auto& [id, entries] : these) {
+    std::set<std::pair<std::string_view, std::string_view>> known;
+    for (const JsonValue& entry : *others.at(id).array()) known.insert(key_of(entry));
+    JsonValue::Array missing;
+    for (const JsonValue& entry : *entries.array())
+      if (!known.contains(key_of(entry))) missing.push_back(entry);
+    only[id + suffix] = std::move(missing);
+  }
+  return only;
+}
+
+/// A part of their own, so that marking or orphaning an object leaves its other rows alone.
+void set_life_entries(const JsonValue* before, const JsonValue* after, NewEvent& event) {
+  if (!(before != nullptr && has_life_entries(*before)) &&
+      !(after != nullptr && has_life_entries(*after)))
+    return;
+  JsonValue::Object stored, entries;
+  add_life_entries(before, stored);
+  add_life_entries(after, entries);
+  if (entries != stored) event.index_entries[event.stream.value + "#life"] = json_text(entries);
+}
+
 [[noreturn]] void refuse_entries(const std::string& what, std::size_t count, std::size_t limit,
                                  const std::string& advice) {
   throw ResourceError(413, "RequestEntityTooLarge", "TooManyIndexEntries",
@@ -43,21 +75,27 @@ JsonValue::Object stored_entries(const KnownDefinition& type, const JsonValue* o
 }  // namespace
 
 std::size_t set_index_entries(const KnownDefinition& type, const JsonValue* before,
-                              const JsonValue* after, bool with_life, NewEvent& event) {
+                              const JsonValue* after, bool is_first, NewEvent& event) {
   JsonValue::Object entries = type.stored_indexes.entries(after);
-  JsonValue::Object stored = stored_entries(type, before);
+  const JsonValue::Object stored = stored_entries(type, before);
   const std::size_t has = entries_cost(event, entries), had = entries_cost(event, stored);
   if (has > kMaxEntriesPerObject && has > had && event.type != kResourceDeletionRequested)
     refuse_entries("the object would have", has, kMaxEntriesPerObject, "shorten its indexed lists");
   std::size_t paths = 0;
   if (event.changed_paths)
     for (const std::string& path : *event.changed_paths) paths += row_cost(event, path.size());
-  if (with_life) {
-    add_life_entries(after, entries);
-    add_life_entries(before, stored);
-  }
+  set_life_entries(before, after, event);
   // All indexes or none: of a stream's events in one batch, the last one with entries counts.
   if (entries == stored && after != nullptr) return paths / 4;
+  if (std::min(has, had) > kMaxEntriesPerObject && event.type != kResourceDeletionRequested) {
+    // Even comparing so many rows would stall other writers, so only the difference is sent.
+    JsonValue::Object delta = entries_not_in(entries, stored, '+');
+    if (const std::size_t added = entries_cost(event, delta); added > kMaxEntriesPerObject)
+      refuse_entries("the write would add", added, kMaxEntriesPerObject,
+                     "change the indexed lists in several steps, or shorten them");
+    delta.merge(entries_not_in(stored, entries, '-'));
+    if (is_first && entries_cost(event, delta) < has) entries = std::move(delta);
+  }
   if (!entries.empty()) event.index_entries[event.stream.value] = json_text(entries);
   return has + (had + paths) / 4;
 }

@@ -17,10 +17,10 @@ inline constexpr std::size_t kBatchBytesPerEntry = 700;
 
 /// Sets the index entries of an event that turns `before` into `after`; either may be null. Returns
 /// its cost in entries; those of `before`, and the event's changed paths, count a quarter.
-/// `with_life`: also those for owners and deletion. Throws NotIndexable, and ResourceError if a
-/// create or update grows past `kMaxEntriesPerObject`.
+/// `is_first`: no event of this stream can precede it in its batch. Throws NotIndexable, and
+/// ResourceError if a create or update grows past `kMaxEntriesPerObject` or adds more than that.
 std::size_t set_index_entries(const KnownDefinition& type, const JsonValue* before,
-                              const JsonValue* after, bool with_life, NewEvent& event);
+                              const JsonValue* after, bool is_first, NewEvent& event);
 
 /// Throws ResourceError if a write costs more than `kMaxEntriesPerCommit`. The `bytes` of its
 /// objects count too.

@@ -46,6 +46,7 @@ Decision decide(ResourceCommand& command, Reader& reader) {
     if (!command.insist) return Rejected{ResourcesMoved()};
     try {
       TimedReader timed(reader);
+      command.batching.under_lock = true;
       PrepareResult again = prepare(*command.write, *command.definitions, timed, command.batching);
       // A long search for objects to evict must not hold the log.
       if (!std::holds_alternative<PreparedWrite>(again)) return Rejected{ResourcesMoved()};

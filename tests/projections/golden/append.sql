@@ -100,7 +100,9 @@ FROM first_settings
 ), updated_resources AS (
   
 UPDATE resources SET data = newer.payload::json, version = newer.version, updated_at = newer.recorded_at,
-                     position = newer.position, uid = (newer.payload::json #>> '{metadata,uid}')::uuid,
+                     position = newer.position,
+                     uid = CASE WHEN newer.version = resources.version + 1 AND newer.type = 'resource.updated'
+                                THEN resources.uid ELSE (newer.payload::json #>> '{metadata,uid}')::uuid END,
                      bytes = CASE WHEN newer.payload <> 'null' THEN octet_length(newer.payload) ELSE 0 END FROM newer_resources newer WHERE resources.ctid = place
 ), first_resources AS (
   SELECT * FROM newer_resources WHERE place IS NULL
@@ -133,15 +135,21 @@ FROM first_resources
   SELECT type, position, objects, bytes FROM resource_sums WHERE place IS NULL
 ), resource_entries AS (
   SELECT *, count(stored_at) OVER same AS stored, count(*) OVER same AS copies FROM (
-    SELECT NULL::tid AS stored_at, type, index, entry ->> 0 AS value, namespace, entry ->> 1 AS place, name, key
-    FROM (SELECT substr(stream, 10) AS key, split_part(stream, '/', 2) || '/' || split_part(stream, '/', 3) AS type,
-                 split_part(stream, '/', 4) AS namespace, split_part(stream, '/', 5) AS name, content
+    SELECT CASE WHEN right(told.id, 1) = '-' THEN coalesce((
+             SELECT ctid FROM resource_index old
+             WHERE (old.type, old.index, old.value, old.namespace, old.place, old.name) =
+                   (objects.type, left(told.id, -1), entry ->> 0, objects.namespace, entry ->> 1, objects.name)),
+             '(0,0)') END AS stored_at,
+           type, rtrim(told.id, '+-') AS index, entry ->> 0 AS value, namespace, entry ->> 1 AS place, name, key
+    FROM (SELECT split_part(substr(stream, 10), '#', 1) AS key,
+                 split_part(stream, '/', 2) || '/' || split_part(stream, '/', 3) AS type,
+                 split_part(stream, '/', 4) AS namespace, split_part(split_part(stream, '/', 5), '#', 1) AS name, content
           FROM entries OFFSET 0) objects,
-         jsonb_each(content::jsonb) told (index, places), jsonb_array_elements(places) entry
+         jsonb_each(content::jsonb) told (id, places), jsonb_array_elements(places) entry
     UNION ALL
     SELECT old.* FROM entries CROSS JOIN LATERAL (
       SELECT ctid, type, index, value, namespace, place, name, key FROM resource_index
-      WHERE key = substr(stream, 10)
+      WHERE key = split_part(substr(stream, 10), '#', 1)
         AND array_position(ARRAY(SELECT json_object_keys(content::json)), index) IS NOT NULL OFFSET 0) old
   ) wanted_and_stored WINDOW same AS (PARTITION BY value, name, index, place, namespace, type)
 ), resource_left AS (
