@@ -49,6 +49,7 @@ constexpr std::array kMacros = std::to_array<MacroForm>({
     {"filter", 2, 1, Macro::Kind::kFilter},
     {"map", 2, 1, Macro::Kind::kMap},
     {"map", 3, 1, Macro::Kind::kMap},
+    {"sortBy", 2, 1, Macro::Kind::kSortBy},
     {"transformList", 3, 2, Macro::Kind::kMap},
     {"transformList", 4, 2, Macro::Kind::kMap},
     {"transformMap", 3, 2, Macro::Kind::kTransformMap},
@@ -60,7 +61,7 @@ constexpr std::array kMacros = std::to_array<MacroForm>({
 constexpr std::array kTypes = std::to_array<Kind>(
     {Kind::kNull, Kind::kBool, Kind::kInt, Kind::kUint, Kind::kDouble, Kind::kString, Kind::kBytes,
      Kind::kTimestamp, Kind::kDuration, Kind::kList, Kind::kMap, Kind::kType, Kind::kOptional,
-     Kind::kQuantity, Kind::kUrl, Kind::kIp, Kind::kCidr, Kind::kFormat});
+     Kind::kQuantity, Kind::kUrl, Kind::kIp, Kind::kCidr, Kind::kFormat, Kind::kSemver});
 
 /// What is known about a value before the evaluation.
 struct Sight {
@@ -394,7 +395,8 @@ std::optional<Part> Compiler::macro(const Syntax& syntax) {
   if (has_result) macro.result = compile(expressions.back()).step;
   locals_.resize(locals_.size() - form->variables);
   code_.functions.insert("." + syntax.name);
-  const bool keeps = form->kind == Macro::Kind::kFilter && is_list;
+  const bool keeps =
+      (form->kind == Macro::Kind::kFilter || form->kind == Macro::Kind::kSortBy) && is_list;
   return Part{macro_step(std::move(macro)), keeps ? range.sight : Sight()};
 }
 

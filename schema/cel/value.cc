@@ -35,6 +35,8 @@ std::string_view type_name(Kind kind) {
       return "optional_type";
     case Kind::kQuantity:
       return "kubernetes.Quantity";
+    case Kind::kSemver:
+      return "kubernetes.Semver";
     case Kind::kUrl:
       return "kubernetes.URL";
     case Kind::kIp:

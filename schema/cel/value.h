@@ -95,6 +95,7 @@ enum class Kind : char {
   kIp = 'n',
   kCidr = 'c',
   kFormat = 'f',
+  kSemver = 'v',
 };
 
 /// As `type(x)` prints it.

@@ -184,17 +184,13 @@ class Types {
 
   /// Macros declare one or two variables for the elements.
   std::optional<Guess> macro(const Syntax& syntax) {
-    static const std::map<std::string_view, Kind> macros = {{"all", Kind::kBool},
-                                                            {"exists", Kind::kBool},
-                                                            {"exists_one", Kind::kBool},
-                                                            {"existsOne", Kind::kBool},
-                                                            {"filter", Kind::kList},
-                                                            {"map", Kind::kList},
-                                                            {"transformList", Kind::kList},
-                                                            {"transformMap", Kind::kMap},
-                                                            {"transformMapEntry", Kind::kMap},
-                                                            {"optMap", Kind::kOptional},
-                                                            {"optFlatMap", Kind::kOptional}};
+    static const std::map<std::string_view, Kind> macros = {
+        {"all", Kind::kBool},         {"exists", Kind::kBool},
+        {"exists_one", Kind::kBool},  {"existsOne", Kind::kBool},
+        {"filter", Kind::kList},      {"map", Kind::kList},
+        {"sortBy", Kind::kList},      {"transformList", Kind::kList},
+        {"transformMap", Kind::kMap}, {"transformMapEntry", Kind::kMap},
+        {"optMap", Kind::kOptional},  {"optFlatMap", Kind::kOptional}};
     const auto form = macros.find(syntax.name);
     if (form == macros.end()) return std::nullopt;
     const Guess range = look(syntax.parts[0]);
