@@ -38,8 +38,9 @@ ToldRecord resource_record(const RequestContext& context, const std::string& tex
 void check_type(Connection& connection, const std::string& subject, const std::string& path) {
   const std::string type = ResourceSubject::parse(subject).type;
   std::vector<std::string> known;
-  for (const RecordedDeclaration& one : read_declarations(connection))
-    known.push_back(read_names(one.declaration).type.id());
+  read_declarations(connection, {}, [&](const JsonValue& declaration, Position) {
+    known.push_back(read_names(declaration).type.id());
+  });
   if (std::ranges::find(known, type) != known.end()) return;
   const std::string near = nearest_name(type, known);
   refuse({{path, "invalid " + path + ": there never was a type " + type +

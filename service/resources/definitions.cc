@@ -1,5 +1,7 @@
 #include "service/resources/definitions.h"
 
+#include "schema/resources/definition/declaration.h"
+
 namespace writ {
 namespace {
 
@@ -10,6 +12,19 @@ std::string key_of(std::string_view api_version, std::string_view name) {
 }
 
 }  // namespace
+
+KnownDefinition::KnownDefinition(Definition definition, Position at)
+    : Definition(std::move(definition)), recorded(at), stored_indexes(*this) {
+  declaration.object()->erase("schema");
+}
+
+KnownDefinition KnownDefinition::retire(JsonValue declaration, Position at) {
+  Definition names = read_names(declaration);
+  names.declaration = std::move(declaration);
+  KnownDefinition known(std::move(names), at);
+  known.retired = true;
+  return known;
+}
 
 Definitions::Definitions(std::vector<KnownDefinition> all) : all_(std::move(all)) {
   for (std::size_t i = 0; i < all_.size(); ++i) {

@@ -13,8 +13,9 @@ namespace writ {
 
 /// A definition in the log.
 struct KnownDefinition : Definition {
-  KnownDefinition(Definition definition, Position at)
-      : Definition(std::move(definition)), recorded(at), stored_indexes(*this) {}
+  /// Drops the schema from `declaration`: it is large, and the log has it.
+  KnownDefinition(Definition definition, Position at);
+  static KnownDefinition retire(JsonValue declaration, Position at);
 
   /// The name of an index in the table; "" for "".
   std::string id_of(std::string_view index) const {

@@ -96,16 +96,18 @@ bool replace_fault(const std::string& pointer, const Replacements& replacements,
 /// Calls `read`, which throws BadSchema at the first error, and repeats it without the invalid part
 /// while more errors are wanted. Returns whether there was no error.
 template <typename Read>
-bool read_all(const DeclarationSource& source, const std::string& pointer, JsonValue declared,
-              const Replacements& replacements, const Read& read) {
+bool read_all(const DeclarationSource& source, const std::string& pointer,
+              const JsonValue& declared, const Replacements& replacements, const Read& read) {
   constexpr int kMostFaults = 100;
+  JsonValue patched;
   for (int faults = 0; faults < kMostFaults; ++faults) {
     try {
-      read(declared);
+      read(faults == 0 ? declared : patched);
       return faults == 0;
     } catch (const BadSchema& e) {
       source.report(pointer + e.path(), e.rule());
-      if (!replace_fault(e.path(), replacements, &declared)) return false;
+      if (faults == 0) patched = declared;
+      if (!replace_fault(e.path(), replacements, &patched)) return false;
     }
   }
   return false;

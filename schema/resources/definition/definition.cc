@@ -1,7 +1,6 @@
 #include "schema/resources/definition.h"
 
 #include <algorithm>
-#include <array>
 
 #include "schema/resources/definition/declaration.h"
 #include "schema/resources/validation/field_path.h"
@@ -21,25 +20,18 @@ void visit_at(Value& value, std::string_view pointer, const Visit& visit) {
   }
 }
 
-/// The schema without descriptions for people. `names` says that the members are names of fields,
-/// not keywords.
-JsonValue without_descriptions(const JsonValue& schema, bool names) {
-  if (const JsonValue::Array* const array = schema.array()) {
-    JsonValue::Array out;
-    for (const JsonValue& one : *array) out.push_back(without_descriptions(one, false));
-    return out;
-  }
-  if (schema.object() == nullptr) return schema;
-  constexpr std::array<std::string_view, 4> kForPeople = {"description", "example", "externalDocs",
-                                                          "title"};
-  JsonValue::Object out;
-  for (const auto& [name, value] : *schema.object()) {
-    if (!names && std::ranges::find(kForPeople, name) != kForPeople.end()) continue;
-    const bool is_value = !names && (name == "default" || name == "enum");
-    out.emplace(name,
-                is_value ? value : without_descriptions(value, !names && name == "properties"));
-  }
-  return out;
+/// Removes descriptions for people. `names` says that the members are names of fields, not
+/// keywords.
+void remove_descriptions(JsonValue& schema, bool names) {
+  if (JsonValue::Array* const array = schema.array())
+    for (JsonValue& one : *array) remove_descriptions(one, false);
+  if (schema.object() == nullptr) return;
+  if (!names)
+    for (const char* const keyword : {"description", "example", "externalDocs", "title"})
+      schema.object()->erase(keyword);
+  for (auto& [name, value] : *schema.object())
+    if (names || (name != "default" && name != "enum"))
+      remove_descriptions(value, !names && name == "properties");
 }
 
 JsonValue texts(const std::vector<std::string>& list) {
@@ -64,13 +56,13 @@ JsonValue declare(const Definition& definition) {
       {"categories", texts(definition.categories)},
       {"namespaced", definition.namespaced},
       {"statusApart", definition.status_apart},
-      {"schema", without_descriptions(definition.schema.declaration(), false)},
       {"indexes", std::move(indexes)},
       {"orderedIndexes", std::move(ordered)},
       {"sorted", texts(definition.sorted)},
       {"finalizers", texts(definition.finalizers)},
       {"revision", definition.revision},
   };
+  remove_descriptions(declaration["schema"] = definition.schema.copy_declaration(), false);
   if (definition.schema.has_transition_rules()) declaration[kTransitionRules] = "always";
   return declaration;
 }

@@ -32,12 +32,15 @@ class Declarations {
   /// `file` must not move.
   void read(const DefinitionFile& file) {
     take([&] {
+      const std::size_t rules = rules_.size();
       const YamlFile& parsed = files_.emplace_back(parse(file));
       if (parsed.documents().empty()) skip(file.name + ":1", "there is no document in the file");
       for (const auto& [line, message] : parsed.warnings())
         warn(file.name + ":" + std::to_string(line) + ": " + message);
       for (std::size_t i = 0; i < parsed.documents().size(); ++i)
         take([&] { add({&file.name, &parsed, i, "", findings_}, parsed.documents()[i]); });
+      if (rules_.size() == rules)
+        files_.pop_back();  // only rules are read later, and need its lines
     });
   }
 

@@ -386,6 +386,11 @@ SchemaNode::Owned read_node(const JsonValue& declaration, const Place& place) {
     keyword->second.take(value, at, node.get());
   }
   if (!place.nested) check_node(node.get(), declaration, place);
+  node->has_defaults = node->default_value || (node->items && node->items->has_defaults) ||
+                       (node->additional && node->additional->has_defaults) ||
+                       std::ranges::any_of(node->properties, [](const auto& one) {
+                         return one.second->has_defaults;
+                       });
   return node;
 }
 
@@ -393,7 +398,8 @@ SchemaNode::Owned read_node(const JsonValue& declaration, const Place& place) {
 
 SchemaNode::Owned read_schema(const JsonValue& declaration) {
   SchemaNode::Owned root = read_node(declaration, Place{.path = "", .root = true});
-  root->declaration = declaration;
+  root->declaration = std::make_unique<SchemaNode::Declaration>();
+  root->declaration->text = json_text(declaration);
   root->root_view = std::make_unique<const cel::View>(view_of(*root, false));
   read_schema_rules(root.get(), *root->root_view);
   return root;

@@ -30,6 +30,7 @@ class Shaper {
     }
   }
 
+  bool has_filled() const { return filled_ > 0; }
   bool too_large() const { return too_large_; }
 
  private:
@@ -96,7 +97,28 @@ Schema::Schema(const JsonValue& declaration) : root_(read_schema(declaration)) {
 
 const JsonValue& Schema::declaration() const {
   static const JsonValue none;
-  return root_ == nullptr ? none : root_->declaration;
+  if (root_ == nullptr) return none;
+  SchemaNode::Declaration& declared = *root_->declaration;
+  std::call_once(declared.parsing, [&] { declared.parsed = copy_declaration(); });
+  return declared.parsed;
+}
+
+std::string_view Schema::declaration_text() const {
+  return root_ == nullptr ? std::string_view("null") : root_->declaration->text;
+}
+
+JsonValue Schema::copy_declaration() const {
+  return std::get<JsonValue>(parse_json(declaration_text()));
+}
+
+bool Schema::has_defaults() const { return root_ != nullptr && root_->has_defaults; }
+
+bool Schema::fill_defaults(JsonValue& object, const ReserveMemory& reserve) const {
+  if (!has_defaults()) return false;
+  std::vector<std::string> unknown;
+  Shaper shaper(&unknown, reserve);
+  shaper.shape(*root_, &object, FieldPath());
+  return shaper.has_filled() && !shaper.too_large();
 }
 
 std::shared_ptr<const cel::View> Schema::view() const {

@@ -5,6 +5,7 @@
 #include <cstdint>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <set>
 #include <string>
@@ -38,7 +39,14 @@ struct SchemaNode {
   // The structure of a value.
   Type type = Type::kAny;
   bool root = false;
-  JsonValue declaration;  ///< Of the root.
+  /// Kept as a string, which is several times smaller, until somebody needs it parsed.
+  struct Declaration {
+    std::string text;
+    std::once_flag parsing;
+    JsonValue parsed;
+  };
+  std::unique_ptr<Declaration> declaration;  ///< Of the root.
+  bool has_defaults = false;                 ///< Here or below.
   bool nullable = false;
   bool keeps_unknown = false;
   bool embedded = false;  ///< The value is an object with apiVersion, kind and metadata.

@@ -162,13 +162,11 @@ class Recorder {
 /// Adds the types that only the log still knows.
 void add_retired(const std::string& conninfo, std::vector<KnownDefinition>& known) {
   Connection connection(conninfo);
-  for (auto& [declaration, position] : read_declarations(connection)) {
-    Definition definition = read_names(declaration);
-    const std::string id = definition.type.id();
-    if (std::ranges::any_of(known, [&](const auto& one) { return one.type.id() == id; })) continue;
-    definition.declaration = std::move(declaration);
-    known.emplace_back(std::move(definition), position).retired = true;
-  }
+  std::set<std::string> declared;
+  for (const KnownDefinition& one : known) declared.insert(one.type.id());
+  read_declarations(connection, declared, [&](JsonValue& declaration, Position position) {
+    known.push_back(KnownDefinition::retire(std::move(declaration), position));
+  });
 }
 
 }  // namespace
