@@ -121,8 +121,19 @@ class ResourceList {
         begin(connection);
         return walk([&](std::size_t most) { return read_list(connection, what_, most); });
       });
-    in_one_moment([&](Connection& connection) { return begin(connection), true; });
+    const auto start = [&](Connection& connection) { return begin(connection), true; };
+    if (query_.pages == ListPages::kLive || !query_.at.empty())
+      in_one_moment(start);
+    else
+      pool_.read(context_.deadline, start);
     return walk([&](std::size_t most) {
+      if (is_unchanged_ && !query_.descending) {
+        auto piece = pool_.read(context_.deadline, [&](Connection& connection) {
+          return read_unchanged_list(connection, what_, most);
+        });
+        if (piece) return *std::move(piece);
+        is_unchanged_ = false;
+      }
       return in_one_moment(
           [&](Connection& connection) { return read_list(connection, what_, most); });
     });
@@ -158,7 +169,8 @@ class ResourceList {
       case ListPages::kSnapshot:
         if (!query_.index.empty()) break;
         what_.at = cursor_.at;
-        if (cursor_.at < start.head) refuse_erased(connection);
+        is_unchanged_ = start.type <= cursor_.at;
+        if (!is_unchanged_) refuse_erased(connection);  // a newest version cannot be erased
     }
     begin_(cursor_.at);
   }
@@ -256,6 +268,7 @@ class ResourceList {
   std::vector<Range> ranges_;
   std::string key_;
   PageCursor cursor_;
+  bool is_unchanged_ = false;  // the table shows the list's moment
   std::size_t told_ = 0, looked_at_ = 0, bytes_ = 0;
 };
 
