@@ -55,6 +55,7 @@ BEGIN
     GRANT SELECT ON schema_info, cursor_key TO %1$I;
     GRANT SELECT, INSERT, UPDATE, DELETE ON projections, builds, settings, policies, changed_paths TO %1$I;
     GRANT SELECT, INSERT, UPDATE, DELETE ON resources, resource_types, resource_index, resource_control TO %1$I;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON expiring_objects TO %1$I;
     GRANT SELECT, INSERT, UPDATE ON reindexed_types TO %1$I;
   $grants$, serving);
 END $$;

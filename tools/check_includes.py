@@ -29,7 +29,7 @@ ROOMS = {
         "identity",
         "access",
         "settings",
-        "resources", "resources/write", "resources/registry resources/lifecycle resources/read", "resources/api",
+        "resources", "resources/registry", "resources/write", "resources/lifecycle resources/read", "resources/api",
         "audit",
         "guards",
         "access/api runs admin monitoring console openapi",

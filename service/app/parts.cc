@@ -132,7 +132,7 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
           sequencer_options(options, serving, signer.get(), newest, log_metrics, follower, log),
           stream_kinds()),
       settings(sequencer, *newest.settings, newest.pool),
-      resources(sequencer, newest.events, newest.pool,
+      resources(sequencer, newest.events, newest.pool, serving,
                 record_definitions(sequencer, newest.events, serving,
                                    checked_definitions(options, host, serving),
                                    options.apply_definitions, options.definitions_reason),

@@ -5,6 +5,7 @@
 #include "service/app/degraded.h"
 #include "service/app/last_resort.h"
 #include "service/app/routes.h"
+#include "service/resources/read/other_versions.h"
 
 namespace writ {
 
@@ -69,6 +70,9 @@ void run_server(const ServerOptions& options, const ServerHost& host, Front& fro
   LastResort last_resort(log);  // started before anything that a query can delay
   Parts parts(options, host, serving, warnings, log);
   check_types(options, parts.resources, log);
+  for (const std::string& warning :
+       hidden_version_warnings(serving, *parts.resources.definitions()))
+    log.warn(warning);
   if (options.record_config) record_config(parts.sequencer, parts.config);
   if (!host.private_database) parts.config_monitor.emplace(serving, parts.config, to_warn(log));
   Router router(fenced(router_options(options, host, parts.authenticator, log), parts.sequencer));

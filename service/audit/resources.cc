@@ -113,7 +113,7 @@ audit::v1::RevertResponse AuditService::revert_resource(const RequestContext& co
                                                         const audit::v1::RevertRequest& request) {
   const ToldRecord record = resource_record(context, request.resource(), request.has_key());
   const ResourceSubject subject = ResourceSubject::parse(request.resource());
-  const auto definitions = sources_.resources.definitions();
+  const auto definitions = sources_.resources.types().refresh(context.deadline);
   const KnownDefinition* const type = definitions->find_id(subject.type);
   if (type == nullptr)
     throw ConnectError(Code::kFailedPrecondition, "the type " + subject.type + " is not served");

@@ -10,6 +10,7 @@
 #include "schema/resources/definition/declaration.h"
 #include "schema/text/near_miss.h"
 #include "service/api/requests.h"
+#include "service/resources/definitions.h"
 
 namespace writ {
 namespace {
@@ -37,6 +38,7 @@ ToldRecord resource_record(const RequestContext& context, const std::string& tex
 
 void check_type(Connection& connection, const std::string& subject, const std::string& path) {
   const std::string type = ResourceSubject::parse(subject).type;
+  if (Definitions().find_id(type) != nullptr) return;  // built in
   std::vector<std::string> known;
   read_declarations(connection, {}, [&](const JsonValue& declaration, Position) {
     known.push_back(read_names(declaration).type.id());

@@ -178,7 +178,7 @@ std::vector<CheckedObject> check_objects(const std::vector<Definition>& types,
     one.checked.name = std::string(object.text_at({"kind"})) + "/" +
                        std::string(object.text_at({"metadata", "name"}));
     one.type = definitions.find_kind(object.text_at({"apiVersion"}), object.text_at({"kind"}));
-    if (one.type == nullptr) {
+    if (one.type == nullptr || one.type->built_in != BuiltIn::kNo) {
       one.checked.faults = {"no definition declares its apiVersion and kind"};
       continue;
     }

@@ -102,10 +102,10 @@ Definition read_names(const JsonValue& declaration) {
   return definition;
 }
 
-Definition read_declaration(const JsonValue& declaration) {
+Definition read_declaration(const JsonValue& declaration, const Schema* compiled) {
   Definition definition = read_names(declaration);
   if (const JsonValue& schema = *declaration.find({"schema"}); !schema.is_null())
-    definition.schema = Schema(schema);
+    definition.schema = compiled != nullptr ? *compiled : Schema(schema);
   if (declaration.find({kTransitionRules}) == nullptr)
     definition.schema = definition.schema.skipping_unchanged_values();
   definition.sorted = list_of(declaration, "sorted");

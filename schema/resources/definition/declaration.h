@@ -22,6 +22,7 @@ Definition read_names(const JsonValue& declaration);
 
 /// The definition from which a declaration was made, except for `published`, `source` and the
 /// descriptions in its schema. It must need no code.
-Definition read_declaration(const JsonValue& declaration);
+/// `compiled`, if given, is its schema.
+Definition read_declaration(const JsonValue& declaration, const Schema* compiled = nullptr);
 
 }  // namespace writ

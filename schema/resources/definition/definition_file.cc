@@ -143,6 +143,14 @@ class Declarations {
     std::vector<Definition> versions = read_custom_resource_definition(declaration);
     const std::string name = declaration.object("metadata").text("name");
     add_place(&types_, source, name, "the type ");
+    if (versions.size() > 1) {
+      std::string served;
+      for (const Definition& one : versions)
+        served += (served.empty() ? "" : ", ") + one.type.version;
+      warn(source.line_of("/spec/versions") + ": " + name + " serves " + served +
+           "; each version is a separate store, without conversion, and kubectl lists " +
+           versions.front().type.version);
+    }
     for (Definition& version : versions) {
       by_name_[name].push_back(&definitions_.emplace_back(std::move(version)));
     }

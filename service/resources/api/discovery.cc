@@ -9,8 +9,9 @@
 #include <set>
 
 #include "events/sha256.h"
-#include "service/resources/api/namespaces.h"
+#include "service/resources/built_in_types.h"
 #include "service/resources/error.h"
+#include "service/resources/kubernetes_messages.h"
 
 namespace writ {
 namespace {
@@ -21,9 +22,53 @@ using Array = JsonValue::Array;
 constexpr char kJsonMediaType[] = "application/json";
 constexpr char kOpenApiV2[] = "application/com.github.proto-openapi.spec.v2.v1.0+protobuf";
 constexpr std::string_view kReviews = "/apis/authorization.k8s.io/v1/";
-constexpr std::string_view kProtobuf{"k8s\0", 4};
 
 Array texts(const std::vector<std::string>& all) { return Array(all.begin(), all.end()); }
+
+/// kubectl prefers the core group, which must not take over a name of a custom type.
+bool is_taken(const Definitions& definitions, const std::string& name) {
+  return std::ranges::any_of(definitions.all(), [&](const KnownDefinition& one) {
+    return !one.retired && (one.type.plural == name || one.singular == name ||
+                            std::ranges::count(one.short_names, name) > 0);
+  });
+}
+
+std::vector<const KnownDefinition*> served_types(const Definitions& definitions,
+                                                 const std::string& api_version) {
+  std::vector<const KnownDefinition*> served;
+  for (const auto* types : {&definitions.all(), &built_in_types()})
+    for (const KnownDefinition& one : *types) {
+      if (one.retired || one.type.api_version() != api_version ||
+          definitions.find_plural(api_version, one.type.plural) != &one)
+        continue;
+      if (api_version == "v1" && one.type.kind == "Event" &&
+          (is_taken(definitions, "events") || is_taken(definitions, "event") ||
+           is_taken(definitions, "ev")))
+        continue;
+      served.push_back(&one);
+    }
+  return served;
+}
+
+/// Listed without verbs, so that kubectl sends the request and shows why it fails, instead of
+/// asking for a CRD.
+void add_unsupported(const Definitions& definitions, Array& all) {
+  for (const std::string kind :
+       {"ConfigMap", "PersistentVolumeClaim", "Pod", "Secret", "Service", "ServiceAccount"}) {
+    std::string name = kind;
+    for (char& c : name) c |= 0x20;
+    if (!is_taken(definitions, name) && !is_taken(definitions, name + "s"))
+      all.emplace_back(Object{{"name", name + "s"},
+                              {"singularName", name},
+                              {"namespaced", true},
+                              {"kind", kind},
+                              {"verbs", Array()}});
+  }
+}
+
+std::string root_of(const std::string& api_version) {
+  return (api_version == "v1" ? "api/" : "apis/") + api_version;
+}
 
 /// v2 before v1, then v1beta1, v1alpha1, then other names.
 auto rank(const std::string& version) {
@@ -59,6 +104,17 @@ std::map<std::string, std::vector<std::string>> groups_of(const Definitions& def
   return groups;
 }
 
+/// The built-in groups come last, so that custom types win an ambiguous name.
+std::vector<std::pair<std::string, std::vector<std::string>>> all_groups(
+    const Definitions& definitions) {
+  const auto own = groups_of(definitions);
+  std::vector<std::pair<std::string, std::vector<std::string>>> all(own.begin(), own.end());
+  for (const KnownDefinition& one : built_in_types())
+    if (!one.type.group.empty() && !own.contains(one.type.group))
+      all.push_back({one.type.group, {one.type.version}});
+  return all;
+}
+
 JsonValue group_json(const std::string& group, const std::vector<std::string>& versions) {
   Array all;
   for (const std::string& version : versions)
@@ -69,8 +125,8 @@ JsonValue group_json(const std::string& group, const std::vector<std::string>& v
 
 JsonValue types_json(const Definitions& definitions, const std::string& api_version) {
   Array all;
-  for (const KnownDefinition& one : definitions.all()) {
-    if (one.retired || one.type.api_version() != api_version) continue;
+  for (const KnownDefinition* served : served_types(definitions, api_version)) {
+    const KnownDefinition& one = *served;
     all.emplace_back(
         Object{{"name", one.type.plural},
                {"singularName", one.singular},
@@ -79,6 +135,7 @@ JsonValue types_json(const Definitions& definitions, const std::string& api_vers
                {"verbs", texts({"create", "delete", "get", "list", "patch", "update", "watch"})},
                {"shortNames", texts(one.short_names)},
                {"categories", texts(one.categories)}});
+    if (one.built_in == BuiltIn::kExpiring) all.back()["verbs"].array()->pop_back();  // watch
     if (one.status_apart)
       all.emplace_back(Object{{"name", one.type.plural + "/status"},
                               {"singularName", ""},
@@ -94,6 +151,7 @@ JsonValue types_json(const Definitions& definitions, const std::string& api_vers
                               {"kind", "Scale"},
                               {"verbs", texts({"get", "patch", "update"})}});
   }
+  if (api_version == "v1") add_unsupported(definitions, all);
   if (all.empty()) return {};
   return Object{{"kind", "APIResourceList"},
                 {"apiVersion", "v1"},
@@ -108,8 +166,8 @@ JsonValue kind_of(const ResourceType& type) {
 /// Shown by `kubectl explain`; clients also see here that unknown fields are refused.
 JsonValue open_api(const Definitions& definitions, const std::string& api_version) {
   Object paths, schemas;
-  for (const KnownDefinition& one : definitions.all()) {
-    if (one.retired || one.type.api_version() != api_version) continue;
+  for (const KnownDefinition* served : served_types(definitions, api_version)) {
+    const KnownDefinition& one = *served;
     const JsonValue kind = kind_of(one.type);
     const JsonValue ok = Object{{"200", Object{{"description", "OK"}}}};
     const JsonValue validation = Object{
@@ -118,13 +176,13 @@ JsonValue open_api(const Definitions& definitions, const std::string& api_versio
         Object{{"content", Object{{"application/merge-patch+json", Object{{"schema", Object()}}},
                                   {"application/json-patch+json", Object{{"schema", Object()}}}}}};
     const std::string place = one.namespaced ? "/namespaces/{namespace}/" : "/";
-    paths["/apis/" + api_version + place + one.type.plural + "/{name}"] =
+    paths["/" + root_of(api_version) + place + one.type.plural + "/{name}"] =
         Object{{"get", Object{{"x-kubernetes-group-version-kind", kind}, {"responses", ok}}},
                {"patch", Object{{"x-kubernetes-group-version-kind", kind},
                                 {"parameters", Array{validation}},
                                 {"requestBody", bodies},
                                 {"responses", ok}}}};
-    JsonValue schema = one.schema.declaration();
+    JsonValue schema = one.schema.copy_declaration();
     if (schema.object() == nullptr) schema = Object{{"type", "object"}};
     schema["x-kubernetes-group-version-kind"] = Array{kind};
     schemas[one.type.group + "." + one.type.version + "." + one.type.kind] = std::move(schema);
@@ -138,15 +196,18 @@ JsonValue open_api(const Definitions& definitions, const std::string& api_versio
 
 JsonValue open_api_index(const Definitions& definitions) {
   Object paths;
-  for (const auto& [group, versions] : groups_of(definitions))
-    for (const std::string& version : versions) {
-      const std::string api_version = group + "/" + version;
-      // Clients cache by address, so another definition gets another address.
-      const std::string mark =
-          hex(sha256(json_text(open_api(definitions, api_version)))).substr(0, 16);
-      paths["apis/" + api_version] =
-          Object{{"serverRelativeURL", "/openapi/v3/apis/" + api_version + "?hash=" + mark}};
-    }
+  const auto add = [&](const std::string& api_version) {
+    // Clients cache by address, so another definition gets another address.
+    std::string mark;
+    for (const KnownDefinition* one : served_types(definitions, api_version))
+      mark = hex(sha256(mark + json_text(one->declaration), one->schema.declaration_text()))
+                 .substr(0, 16);
+    paths[root_of(api_version)]["serverRelativeURL"] =
+        "/openapi/v3/" + root_of(api_version) + "?hash=" + mark;
+  };
+  add("v1");
+  for (const auto& [group, versions] : all_groups(definitions))
+    for (const std::string& version : versions) add(group + "/" + version);
   return Object{{"paths", std::move(paths)}};
 }
 
@@ -163,8 +224,8 @@ std::string field_of(const std::string& message, int number) {
 
 /// The first field of a review's spec in the protobuf form of newer clients; nothing for JSON.
 std::optional<std::string> spec_in_protobuf(std::string_view body) {
-  if (!body.starts_with(kProtobuf)) return std::nullopt;
-  const std::string message(body.substr(kProtobuf.size()));
+  if (!body.starts_with(kProtobufMagic)) return std::nullopt;
+  const std::string message(body.substr(kProtobufMagic.size()));
   return field_of(field_of(field_of(message, 2), 2), 1);
 }
 
@@ -177,19 +238,26 @@ JsonValue spec_in_json(std::string_view body) {
 }
 
 struct Question {
-  std::string name_space, verb;
+  std::string name_space, verb, group, resource;
 };
 
 Question read_review(std::string_view body) {
   if (const auto attributes = spec_in_protobuf(body))
-    return {field_of(*attributes, 1), field_of(*attributes, 2)};
+    return {field_of(*attributes, 1), field_of(*attributes, 2), field_of(*attributes, 3),
+            field_of(*attributes, 5)};
   const JsonValue spec = spec_in_json(body);
   return {std::string(spec.text_at({"resourceAttributes", "namespace"})),
-          std::string(spec.text_at({"resourceAttributes", "verb"}))};
+          std::string(spec.text_at({"resourceAttributes", "verb"})),
+          std::string(spec.text_at({"resourceAttributes", "group"})),
+          std::string(spec.text_at({"resourceAttributes", "resource"}))};
 }
 
 bool may(const Caller& caller, const Question& question) {
   const bool reads = question.verb == "get" || question.verb == "list" || question.verb == "watch";
+  for (const KnownDefinition* kind : {&crd_type(), &rules_type()})
+    if (question.group == kind->type.group && question.resource == kind->type.plural)
+      return caller.may_in_namespace(reads ? Role::kViewer : Role::kAdmin, "") &&
+             (reads || caller.instance == kManifestInstance);
   return question.verb.empty() ||
          caller.may_in_namespace(reads ? Role::kViewer : Role::kEditor, question.name_space);
 }
@@ -218,22 +286,26 @@ JsonValue rules(const Definitions& definitions, const Caller& caller, std::strin
       {"resourceRules", std::move(rules)}, {"nonResourceRules", Array()}, {"incomplete", false}};
 }
 
+JsonValue who_am_i(const Caller& caller) {
+  JsonValue user = Object{{"username", caller.name}, {"groups", texts(caller.groups)}};
+  if (!caller.principal.empty()) user["uid"] = caller.principal;
+  Array roles;
+  for (const Grant& grant : caller.grants)
+    roles.emplace_back(std::string(role_name(grant.role)) + " on " + grant.scope.text());
+  user["extra"] =
+      Object{{"writ.dev/roles", std::move(roles)}, {"writ.dev/instance", texts({caller.instance})}};
+  return Object{{"kind", "SelfSubjectReview"},
+                {"apiVersion", "authentication.k8s.io/v1"},
+                {"metadata", Object()},
+                {"status", Object{{"userInfo", std::move(user)}}}};
+}
+
 /// Null: nothing found.
 JsonValue find_answer(const Definitions& definitions, const std::string& path) {
-  const auto groups = groups_of(definitions);
+  const auto groups = all_groups(definitions);
   if (path == "/api") return Object{{"kind", "APIVersions"}, {"versions", Array{"v1"}}};
-  if (path == "/api/v1")
-    return Object{{"kind", "APIResourceList"},
-                  {"groupVersion", "v1"},
-                  {"resources", Array{Object{{"name", "namespaces"},
-                                             {"singularName", "namespace"},
-                                             {"namespaced", false},
-                                             {"kind", "Namespace"},
-                                             {"verbs", texts({"get", "list", "watch"})},
-                                             {"shortNames", texts({"ns"})}}}}};
-  constexpr std::string_view kNamespace = "/api/v1/namespaces/";
-  if (path.starts_with(kNamespace) && path.find('/', kNamespace.size()) == std::string::npos)
-    return namespace_json(path.substr(kNamespace.size()));
+  if (path == "/api/v1") return types_json(definitions, "v1");
+  if (path == "/openapi/v3/api/v1") return open_api(definitions, "v1");
   if (path == "/apis") {
     Array all;
     for (const auto& [group, versions] : groups) all.push_back(group_json(group, versions));
@@ -245,7 +317,8 @@ JsonValue find_answer(const Definitions& definitions, const std::string& path) {
   constexpr std::string_view kApis = "/apis/";
   if (!path.starts_with(kApis)) return {};
   const std::string rest = path.substr(kApis.size());
-  if (const auto group = groups.find(rest); group != groups.end()) {
+  if (const auto group = std::ranges::find(groups, rest, [](const auto& one) { return one.first; });
+      group != groups.end()) {
     JsonValue one = group_json(group->first, group->second);
     one["kind"] = "APIGroup";
     one["apiVersion"] = "v1";
@@ -265,6 +338,10 @@ void answer(HttpResponse& response, const JsonValue& value, int status = 200) {
 bool answer_discovery(const Definitions& definitions, const RequestContext& context,
                       std::string_view path, std::string_view body, HttpResponse& response) {
   const std::string_view method = context.http->head.method;
+  if (path == "/apis/authentication.k8s.io/v1/selfsubjectreviews" && method == "POST") {
+    answer(response, who_am_i(context.caller), 201);
+    return true;
+  }
   if (path.starts_with(kReviews) && method == "POST") {
     const std::string_view what = path.substr(kReviews.size());
     if (what == "selfsubjectaccessreviews") {

@@ -8,7 +8,7 @@
 namespace writ {
 
 /// Answers what Kubernetes' clients ask about a server before they read or write resources: its
-/// version, groups and types (`/api`, `/apis`), schemas (`/openapi/v3`), one namespace, and the
+/// version, groups and types (`/api`, `/apis`), schemas (`/openapi/v3`), and the
 /// caller's rights. `path` is the whole path. False when it belongs to none of these. Throws
 /// ResourceError.
 bool answer_discovery(const Definitions& definitions, const RequestContext& context,

@@ -7,6 +7,7 @@
 #include <set>
 
 #include "schema/json/parsed_size.h"
+#include "schema/resources/names.h"
 #include "schema/text/quote.h"
 #include "service/http/message/stream_broken.h"
 #include "service/identity/method_access.h"
@@ -15,12 +16,16 @@
 #include "service/resources/api/control.h"
 #include "service/resources/api/delete_options.h"
 #include "service/resources/api/discovery.h"
+#include "service/resources/api/expiring_store.h"
 #include "service/resources/api/list_request.h"
 #include "service/resources/api/namespaces.h"
 #include "service/resources/api/path.h"
 #include "service/resources/api/print.h"
 #include "service/resources/api/scale.h"
+#include "service/resources/api/write_request.h"
 #include "service/resources/api/yaml_body.h"
+#include "service/resources/built_in_types.h"
+#include "service/resources/read/other_versions.h"
 #include "service/resources/write/object.h"
 #include "service/rpc/error.h"
 #include "service/rpc/memory_reservation.h"
@@ -29,46 +34,10 @@ namespace writ {
 namespace {
 
 using Verb = ResourceOperation::Verb;
-using Part = ResourceOperation::Part;
 using Parameters = std::map<std::string, std::string>;
 
 constexpr char kJson[] = "application/json";
 constexpr std::size_t kMostPrinted = 2 << 20;  // in bytes
-
-/// Without its parameters, in lower case.
-std::string media_type(const RequestContext& context) {
-  std::string_view type = context.http->head.field("Content-Type");
-  type = trim_blanks(type.substr(0, type.find(';')));
-  std::string lower(type);
-  for (char& c : lower)
-    if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');
-  return lower;
-}
-
-[[noreturn]] void refuse_media_type(const std::string& type, const std::string& allowed) {
-  throw ResourceError(
-      415, "UnsupportedMediaType", "UnsupportedMediaType",
-      "the media type " + quote_start(type, 128) + " is not supported here; send " + allowed);
-}
-
-bool is_yaml(const std::string& type) { return type == "application/yaml"; }
-
-/// An object is sent as JSON or YAML. Some clients of JSON do not say so.
-JsonValue parse_object_body(const RequestContext& context, std::string_view body,
-                            const Definitions& definitions) {
-  const std::string type = media_type(context);
-  if (is_yaml(type)) return parse_yaml_body(body, definitions);
-  if (!type.empty() && type != kJson)
-    refuse_media_type(type, "application/json or application/yaml");
-  return parse_body(body);
-}
-
-Verb patch_verb(const RequestContext& context) {
-  const std::string type = media_type(context);
-  if (type == "application/merge-patch+json") return Verb::kMergePatch;
-  if (type == "application/json-patch+json") return Verb::kJsonPatch;
-  refuse_media_type(type, "application/merge-patch+json or application/json-patch+json");
-}
 
 void require(const RequestContext& context, Role role, const std::string& name_space) {
   require_role_in_namespace(context, role, name_space);
@@ -84,24 +53,16 @@ AnswerForm form_of(const RequestContext& context, const Parameters& parameters,
   return form;
 }
 
-/// Naming an owner reveals whether it exists, so the caller must be allowed to see it. In the same
-/// namespace, that is always so.
-void require_owners(const RequestContext& context, const Definitions& definitions,
-                    const JsonValue& object) {
-  const JsonValue* const owners = object.find({"metadata", "ownerReferences"});
-  if (owners == nullptr || owners->array() == nullptr) return;
-  for (const JsonValue& owner : *owners->array()) {
-    const KnownDefinition* const type =
-        definitions.find_kind(owner.text_at({"apiVersion"}), owner.text_at({"kind"}));
-    if (type != nullptr && !type->namespaced) require(context, Role::kViewer, "");
-  }
+void require_write(const RequestContext& context, ResourceOperation& operation) {
+  const bool is_admins = operation.type->retired || operation.type->built_in == BuiltIn::kManifest;
+  const bool is_own_scope =
+      operation.type->built_in == BuiltIn::kNamespace && is_namespace(operation.name);
+  require(context, is_admins ? Role::kAdmin : Role::kEditor,
+          is_own_scope ? operation.name : operation.name_space);
+  operation.sees_cluster_scope = context.caller.may_in_namespace(Role::kViewer, "");
 }
 
-void require_write(const RequestContext& context, const Definitions& definitions,
-                   const ResourceOperation& operation) {
-  if (operation.verb == Verb::kCreate) require_owners(context, definitions, operation.body);
-  require(context, operation.type->retired ? Role::kAdmin : Role::kEditor, operation.name_space);
-}
+bool is_expiring(const KnownDefinition& type) { return type.built_in == BuiltIn::kExpiring; }
 
 bool is_dry_run(const Parameters& parameters) {
   const auto found = parameters.find("dryRun");
@@ -171,21 +132,14 @@ void refuse_impersonation(const RequestContext& context) {
 
 class Api {
  public:
-  explicit Api(const ResourceSources& sources) : sources_(sources) {}
+  explicit Api(const ResourceSources& sources) : sources_(sources), expiring_(sources.pool) {}
 
   /// The requests that Kubernetes' clients send first. `path` is the whole path.
   void discover(const RequestContext& context, const std::string& path, std::string_view body,
                 HttpResponse& response) const {
-    const std::string_view method = context.http->head.method;
-    if (path == "/api/v1/namespaces" && (method == "GET" || method == "HEAD")) {
-      try {
-        refuse_impersonation(context);
-        return serve_namespaces(sources_, context, response);
-      } catch (const ResourceError& e) {
-        return answer_json(response, status_json(e), e.status);
-      }
-    }
-    if (answer_discovery(*sources_.service.definitions(), context, path, body, response)) return;
+    // The core group has no name.
+    if (path.starts_with("/api/v1/")) return call(context, path.substr(4), body, response);
+    if (answer_discovery(*newest_types(context), context, path, body, response)) return;
     const ResourceError error(404, "NotFound", "NotFound", "there is nothing at this path");
     answer_json(response, status_json(error), error.status);
   }
@@ -204,11 +158,12 @@ class Api {
         is_dry_run(parameters);  // refuses an empty one
         return serve_control(sources_.pool, context, path, body, response);
       }
-      const std::shared_ptr<const Definitions> definitions = sources_.service.definitions();
       // A group, a version, or a question about rights.
-      if (is_discovery || path.starts_with("authorization.k8s.io/"))
+      if (is_discovery || path.starts_with("authorization.k8s.io/") ||
+          path.starts_with("authentication.k8s.io/"))
         return discover(context, "/apis/" + std::string(path), body, response);
-      const ResourcePath what = parse_resource_path(*definitions, path);
+      TypeRegistry::Types definitions = sources_.service.definitions();
+      const ResourcePath what = resolve(context, definitions, path);
       warn_deprecated(*what.type, response);
       context.set_log_key(what.type->type.id() + "/" + what.name_space + "/" + what.name);
       const std::string_view method = context.http->head.method;
@@ -220,16 +175,48 @@ class Api {
   }
 
  private:
+  /// Another server may have added or retired types. Without the database, the known ones do.
+  TypeRegistry::Types newest_types(const RequestContext& context) const {
+    try {
+      return sources_.service.types().refresh(context.deadline);
+    } catch (const StorageUnavailable&) {
+      return sources_.service.definitions();
+    }
+  }
+
+  ResourcePath resolve(const RequestContext& context, TypeRegistry::Types& types,
+                       std::string_view path) const {
+    try {
+      if (ResourcePath what = parse_resource_path(*types, path); !what.type->retired) return what;
+    } catch (const ResourceError&) {  // unless it is new
+    }
+    types = newest_types(context);
+    return parse_resource_path(*types, path);
+  }
+
+  void warn_other_versions(const RequestContext& context, const ResourceQuery& query,
+                           const std::string& name, HttpResponse& response) const {
+    for (const std::string& warning : other_version_warnings(
+             sources_.pool, context, *sources_.service.definitions(), query, name))
+      add_warning(warning, response);
+  }
+
   void commit(const RequestContext& context, Parameters parameters, std::string_view body,
               HttpResponse& response) const {
     if (context.http->head.method != "POST") refuse_method("POST");
-    const std::shared_ptr<const Definitions> definitions = sources_.service.definitions();
-    std::vector<ResourceOperation> operations =
-        read_commit(*definitions, parse_object_body(context, body, *definitions));
+    TypeRegistry::Types definitions = sources_.service.definitions();
+    JsonValue request = parse_object_body(context, body, *definitions);
+    if (std::ranges::any_of(values_at(request, "/operations"), [&](const JsonValue* one) {
+          const KnownDefinition* const type =
+              definitions->find_kind(one->text_at({"apiVersion"}), one->text_at({"kind"}));
+          return type == nullptr || type->retired;
+        }))
+      definitions = newest_types(context);
+    std::vector<ResourceOperation> operations = read_commit(*definitions, std::move(request));
     std::set<const KnownDefinition*> types;
     for (ResourceOperation& operation : operations) {
       if (operation.verb == Verb::kDelete) read_delete_options("", parameters, operation);
-      require_write(context, *definitions, operation);
+      require_write(context, operation);
       if (types.insert(operation.type).second) warn_deprecated(*operation.type, response);
     }
     const auto results = write(context, parameters, std::move(operations));
@@ -257,9 +244,8 @@ class Api {
     if (body.size() > kMostPrinted)
       throw ResourceError::too_large("an object to print has at most 2 MiB");
     answer_text(response,
-                is_yaml(media_type(context))
-                    ? parse_yaml_body(body, *sources_.service.definitions())
-                    : parse_body(body),
+                has_yaml_body(context) ? parse_yaml_body(body, *sources_.service.definitions())
+                                       : parse_body(body),
                 form == "describe" ? PrintForm::kDescribe : PrintForm::kSummarize);
   }
 
@@ -267,11 +253,6 @@ class Api {
     response.status = 200;
     response.content_type = "text/plain; charset=utf-8";
     response.body = print_object(*sources_.service.definitions(), object, form);
-  }
-
-  [[noreturn]] static void refuse_method(const std::string& allowed) {
-    throw ResourceError(405, "MethodNotAllowed", "MethodNotAllowed",
-                        "this HTTP method is not allowed here; there is " + allowed);
   }
 
   std::vector<ResourceResult> write(const RequestContext& context, const Parameters& parameters,
@@ -284,50 +265,33 @@ class Api {
     for (ResourceOperation& operation : operations) {
       operation.strict = strict;
       read_preconditions(parameters, operation);
+      if (operation.type->built_in == BuiltIn::kNamespace)
+        adapt_namespace_write(sources_, context, operation);
     }
-    auto results = sources_.service.write(context, std::move(operations), is_dry_run(parameters));
+    auto results =
+        operations.size() == 1 && is_expiring(*operations.front().type)
+            ? std::vector{expiring_.write(context, std::move(operations.front()),
+                                          is_dry_run(parameters))}
+            : sources_.service.write(context, std::move(operations), is_dry_run(parameters));
     tell_unknown(context, parameters, results);
     return results;
   }
 
   void write(const RequestContext& context, Parameters parameters, const ResourcePath& what,
              std::string_view body, HttpResponse& response) const {
-    const std::string_view method = context.http->head.method;
-    ResourceOperation operation{Verb::kCreate,
-                                what.part == "status" ? Part::kStatus : Part::kObject,
-                                what.type,
-                                what.name_space,
-                                what.name,
-                                "",
-                                "",
-                                {},
-                                false};
-    if (method == "POST" && what.name.empty()) {
-      operation.body = parse_object_body(context, body, *sources_.service.definitions());
-      set_namespace(operation);
-    } else if (method == "PUT" && !what.name.empty()) {
-      operation.verb = Verb::kReplace;
-      operation.body = parse_object_body(context, body, *sources_.service.definitions());
-    } else if (method == "PATCH" && !what.name.empty()) {
-      operation.verb = patch_verb(context);
-      operation.body = parse_body(body);
-    } else if (method == "DELETE" && !what.name.empty() && what.part.empty()) {
-      operation.verb = Verb::kDelete;
-      read_delete_options(body, parameters, operation);
-    } else {
-      refuse_method(what.name.empty()   ? "GET and POST"
-                    : what.part.empty() ? "DELETE, GET, PATCH and PUT"
-                                        : "GET, PATCH and PUT");
-    }
+    ResourceOperation operation =
+        read_write_request(context, *sources_.service.definitions(), what, body, parameters);
     const bool is_scale = what.part == "scale";
-    if (is_scale) change_by_scale(operation);
-    require_write(context, *sources_.service.definitions(), operation);
+    require_write(context, operation);
+    if (const std::string name(operation.body.text_at({"metadata", "name"}));
+        operation.verb == Verb::kCreate && is_resource_name(name))
+      warn_other_versions(context, {what.type->type, operation.name_space}, name, response);
     std::vector<ResourceOperation> operations;  // a list in braces would copy the body
     operations.push_back(std::move(operation));
     const std::vector<ResourceResult> results = write(context, parameters, std::move(operations));
     warn_blocked(results, response);
     const ResourceResult& result = results.front();
-    const std::int64_t past = sources_.service.past();
+    const std::int64_t past = is_expiring(*what.type) ? 0 : sources_.service.past();
     answer_json(response,
                 is_scale ? scale_json(*what.type, result, past) : object_json(result, past),
                 result.created ? 201 : 200);
@@ -335,20 +299,39 @@ class Api {
 
   void read(const RequestContext& context, const Parameters& parameters, const ResourcePath& what,
             HttpResponse& response) const {
+    if (what.type->built_in == BuiltIn::kNamespace && what.name.empty())
+      return serve_namespaces(sources_, context, response);
+    if (what.type->built_in == BuiltIn::kManifest && context.caller.instance != kManifestInstance) {
+      RequestContext shared = context;
+      shared.caller.instance = kManifestInstance;
+      return read(shared, parameters, what, response);
+    }
     const ResourceQuery query = read_list_request(parameters, what);
+    if (what.type->built_in == BuiltIn::kNamespace && query.at.empty())
+      return answer_json(response, get_namespace(sources_, context, what.name));
+    const bool expires = is_expiring(*what.type);
     require(context, query.at.empty() ? Role::kViewer : Role::kAuditor, what.name_space);
     const bool watches = what.name.empty() && is_true(parameters, "watch");
-    if (!watches && query.at.empty()) require_not_older(sources_.pool, context, parameters);
+    if (!watches && !expires && query.at.empty())
+      require_not_older(sources_.pool, context, parameters);
     const AnswerForm form =
-        form_of(context, parameters, *what.type, sources_.service.past(watches));
-    if (what.name.empty())
-      return watches ? watch_resources(sources_, context, *what.type, what.name_space, form,
-                                       parameters, response)
-                     : list(context, query, form, response);
+        form_of(context, parameters, *what.type, expires ? 0 : sources_.service.past(watches));
+    if (what.name.empty() && query.cursor.empty())
+      warn_other_versions(context, query, "", response);
+    if (watches)
+      return watch_resources(sources_, context, *what.type, what.name_space, form, parameters,
+                             response);
+    if (what.name.empty()) return list(context, query, expires, form, response);
     const ResourceName name{what.type->type, what.name_space, what.name};
-    const ResourceResult found = query.at.empty()
-                                     ? sources_.service.get(context, name)
-                                     : sources_.service.get_at(context, name, query.at);
+    ResourceResult found;
+    try {
+      found = expires            ? expiring_.get(context, name)
+              : query.at.empty() ? sources_.service.get(context, name)
+                                 : sources_.service.get_at(context, name, query.at);
+    } catch (const ResourceError& e) {
+      if (e.status == 404) warn_other_versions(context, query, what.name, response);
+      throw;
+    }
     if (!form.chooses_all() && !form.item(found.text, found.position))
       throw ResourceError::not_found(name);
     const bool as_text = context.http->head.field("Accept").starts_with("text/plain");
@@ -362,8 +345,8 @@ class Api {
     answer_json(response, form.one(found.text, found.position));
   }
 
-  void list(const RequestContext& context, const ResourceQuery& query, const AnswerForm& form,
-            HttpResponse& response) const {
+  void list(const RequestContext& context, const ResourceQuery& query, bool expires,
+            const AnswerForm& form, HttpResponse& response) const {
     constexpr std::size_t kPiece = 64 * 1024;
     StreamWriter* out = nullptr;
     std::string text;
@@ -392,7 +375,8 @@ class Api {
       return true;
     };
     try {
-      const std::string cursor = sources_.service.list(context, query, begin, next);
+      const std::string cursor = expires ? expiring_.list(context, query, begin, next)
+                                         : sources_.service.list(context, query, begin, next);
       text += form.tail(position, cursor);
     } catch (const std::exception&) {
       if (out != nullptr) throw StreamBroken();
@@ -403,6 +387,7 @@ class Api {
   }
 
   const ResourceSources sources_;
+  const ExpiringStore expiring_;
 };
 
 /// Errors that are not about resources, in the form that clients of `/apis/` understand.

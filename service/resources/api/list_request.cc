@@ -55,6 +55,17 @@ ResourceQuery read_list_request(const std::map<std::string, std::string>& parame
   query.descending = is_true(parameters, "descending");
   query.below = is_true(parameters, "below");
   query.at = requested_moment(parameters);
+  query.is_exact = given("resourceVersionMatch") == "Exact";
+  if (what.type->built_in == BuiltIn::kExpiring) {
+    if (is_true(parameters, "watch"))
+      throw ResourceError(405, "MethodNotAllowed", "MethodNotAllowed",
+                          "Leases and Events cannot be watched; poll them with get or list");
+    if (query.descending || query.below || !query.at.empty() || !query.index.empty() ||
+        !given("consistency").empty())
+      throw ResourceError::bad_request(
+          "Leases and Events have plain lists; leave out at, below, consistency, descending, index "
+          "and resourceVersionMatch=Exact");
+  }
   query.pages = pages_of(given("consistency"), query);
   query.limit = limit_of(given("limit"), query.pages);
   query.cursor = given("continue");

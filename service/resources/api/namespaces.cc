@@ -6,32 +6,55 @@
 
 #include "events/log/read/history.h"
 #include "projections/resources/lookup.h"
+#include "projections/resources/table.h"
 #include "service/resources/api/list_request.h"
 #include "service/resources/api/path.h"
+#include "service/resources/built_in_types.h"
+#include "service/resources/write/object.h"
+#include "service/resources/write/patch.h"
 #include "service/rpc/error.h"
+#include "service/rpc/memory_reservation.h"
 
 namespace writ {
 namespace {
 
 using Clock = std::chrono::steady_clock;
-using Names = std::vector<std::string>;
+using Names = std::map<std::string, JsonValue>;  // null for an implicit namespace
 using Object = JsonValue::Object;
 
 constexpr std::chrono::seconds kNamespacesTimeout{10};
 constexpr std::chrono::seconds kBetweenLooks{1};
 constexpr std::size_t kNamespacesPerQuery = 10'000;
 
+JsonValue namespace_json(const std::string& name) {
+  return Object{{"kind", "Namespace"},
+                {"apiVersion", "v1"},
+                {"metadata", Object{{"name", name}}},
+                {"status", Object{{"phase", "Active"}}}};
+}
+
+std::optional<ResourceResult> stored_namespace(const ResourceSources& sources,
+                                               const RequestContext& context,
+                                               const std::string& name) {
+  try {
+    return sources.service.get(context, {namespace_type().type, "", name});
+  } catch (const ResourceError& e) {
+    if (e.status != 404) throw;
+    return std::nullopt;
+  }
+}
+
 class Namespaces {
  public:
   Namespaces(const ResourceSources& sources, const RequestContext& context,
              std::pair<Selector, Selector> selectors)
-      : sources_(sources), context_(context), selectors_(std::move(selectors)) {}
+      : sources_(sources), context_(context), selectors_(std::move(selectors)), memory_(&context) {}
 
   void list(HttpResponse& response) {
     const std::string version = read_version();  // first, so that a watch from here misses nothing
     std::string items;
-    for (const std::string& name : read(context_.caller))
-      items += (items.empty() ? "" : ",") + json_text(namespace_json(name));
+    for (const auto& [name, stored] : read(context_.caller))
+      items += (items.empty() ? "" : ",") + json_text(object_of(name, stored));
     response.status = 200;
     response.content_type = "application/json";
     response.body = R"({"apiVersion":"v1","items":[)" + items +
@@ -46,8 +69,7 @@ class Namespaces {
     const bool has_missed = whole_number(parameters, "resourceVersion") > 0 &&
                             parameter(parameters, "resourceVersion") != read_version();
     std::string initial;
-    if (wants_initial_events(parameters) || has_missed)
-      initial = changes({}, known, "ADDED", begin);
+    if (wants_initial_events(parameters) || has_missed) initial = changes({}, known, begin);
     if (is_true(parameters, "sendInitialEvents")) {
       JsonValue end = Object{{"kind", "Namespace"}, {"apiVersion", "v1"}};
       end["metadata"]["resourceVersion"] = begin;
@@ -69,8 +91,7 @@ class Namespaces {
         return;  // the caller has lost access
       }
       const std::string version = version_of(head);
-      const std::string lines =
-          changes(known, now, "ADDED", version) + changes(now, known, "DELETED", version);
+      const std::string lines = changes(known, now, version);
       if (!lines.empty() && !out.write(lines)) return;
       known = std::move(now);
       std::this_thread::sleep_for(kBetweenLooks);
@@ -78,26 +99,41 @@ class Namespaces {
   }
 
  private:
-  Names read(const Caller& caller) const {
-    Names names;
-    for (std::string after;;) {
-      const Names page =
-          sources_.pool.read(Clock::now() + kNamespacesTimeout, [&](Connection& one) {
-            return list_namespaces(one, caller.instance, after, kNamespacesPerQuery);
-          });
-      for (const std::string& name : page)
-        if (caller.may_in_namespace(Role::kViewer, name) && is_selected(name))
-          names.push_back(name);
-      if (page.size() < kNamespacesPerQuery) return names;
-      after = page.back();
-    }
+  static JsonValue object_of(const std::string& name, const JsonValue& stored) {
+    return stored.is_null() ? namespace_json(name) : stored;
   }
 
-  bool is_selected(const std::string& name) const {
-    const auto& [labels, fields] = selectors_;
-    if (labels.empty() && fields.empty()) return true;
-    const JsonValue object = namespace_json(name);
-    return labels.matches(object) && fields.matches(object);
+  Names read(const Caller& caller) {
+    RequestContext context = context_;
+    context.deadline = Clock::now() + kNamespacesTimeout;
+    Names names;
+    for (std::string after;;) {
+      const auto page = sources_.pool.read(context.deadline, [&](Connection& one) {
+        return list_namespaces(one, caller.instance, after, kNamespacesPerQuery);
+      });
+      for (const std::string& name : page)
+        if (caller.may_in_namespace(Role::kViewer, name)) names[name];
+      if (page.size() < kNamespacesPerQuery) break;
+      after = page.back();
+    }
+    std::size_t bytes = 0;
+    sources_.service.list(
+        context, {namespace_type().type}, [](Position) {},
+        [&](std::string_view text, Position position) {
+          JsonValue stored =
+              read_stored(with_resource_version(text, version_of(position)), "a Namespace");
+          const std::string name(stored.text_at({"metadata", "name"}));
+          if (!caller.may_in_namespace(Role::kViewer, name)) return false;
+          memory_.grow_to(bytes += 2 * parsed_size(text));
+          names[name] = std::move(stored);
+          return true;
+        });
+    if (!selectors_.first.empty() || !selectors_.second.empty())
+      std::erase_if(names, [&](const auto& one) {
+        const JsonValue object = object_of(one.first, one.second);
+        return !selectors_.first.matches(object) || !selectors_.second.matches(object);
+      });
+    return names;
   }
 
   std::string read_version() const {
@@ -108,32 +144,63 @@ class Namespaces {
     return std::to_string(sources_.service.past() + position.value);
   }
 
-  /// A line for each name that only `after` has. Both are sorted.
-  static std::string changes(const Names& before, const Names& after, const char* what,
-                             const std::string& version) {
-    Names only;
-    std::ranges::set_difference(after, before, std::back_inserter(only));
+  /// A watch event for each difference.
+  static std::string changes(const Names& before, const Names& after, const std::string& version) {
     std::string lines;
-    for (const std::string& name : only) {
-      JsonValue object = namespace_json(name);
-      object["metadata"]["resourceVersion"] = version;
+    const auto add = [&](const char* what, JsonValue object, bool has_version) {
+      if (!has_version) object["metadata"]["resourceVersion"] = version;
       lines += json_text(Object{{"type", what}, {"object", std::move(object)}}) + "\n";
-    }
+    };
+    for (const auto& [name, stored] : after)
+      if (const auto old = before.find(name); old == before.end() || old->second != stored)
+        add(old == before.end() ? "ADDED" : "MODIFIED", object_of(name, stored), !stored.is_null());
+    for (const auto& [name, stored] : before)
+      if (!after.contains(name)) add("DELETED", object_of(name, stored), false);
     return lines;
   }
 
   const ResourceSources& sources_;
   const RequestContext& context_;
   const std::pair<Selector, Selector> selectors_;
+  MemoryReservation memory_;
 };
 
 }  // namespace
 
-JsonValue namespace_json(const std::string& name) {
-  return Object{{"kind", "Namespace"},
-                {"apiVersion", "v1"},
-                {"metadata", Object{{"name", name}}},
-                {"status", Object{{"phase", "Active"}}}};
+std::string get_namespace(const ResourceSources& sources, const RequestContext& context,
+                          const std::string& name) {
+  const auto stored = context.caller.may_in_namespace(Role::kViewer, name)
+                          ? stored_namespace(sources, context, name)
+                          : std::nullopt;
+  return stored ? with_resource_version(
+                      stored->text, std::to_string(sources.service.past() + stored->position.value))
+                : json_text(namespace_json(name));
+}
+
+void adapt_namespace_write(const ResourceSources& sources, const RequestContext& context,
+                           ResourceOperation& operation) {
+  using Verb = ResourceOperation::Verb;
+  if (operation.verb == Verb::kCreate) return;
+  check_names(operation);
+  if (operation.verb == Verb::kDelete) {
+    std::string just_before = operation.name;
+    --just_before.back();
+    const auto next = sources.pool.read(context.deadline, [&](Connection& one) {
+      return list_namespaces(one, context.caller.instance, just_before + "~", 1);
+    });
+    if (!next.empty() && next.front() == operation.name)
+      throw ResourceError(
+          409, "Conflict", "NamespaceNotEmpty",
+          "the namespace " + operation.name +
+              " has objects, which deleting it would not delete; delete them first");
+  } else if (!stored_namespace(sources, context, operation.name)) {
+    operation.part = ResourceOperation::Part::kWhole;
+    MemoryReservation memory(&context);
+    std::size_t grown = 0;
+    operation.body = patched_object(operation, namespace_json(operation.name), "",
+                                    [&](std::size_t bytes) { memory.grow_to(grown += bytes); });
+    operation.verb = Verb::kCreate;
+  }
 }
 
 void serve_namespaces(const ResourceSources& sources, const RequestContext& context,

@@ -7,12 +7,20 @@
 
 namespace writ {
 
-/// A namespace as Kubernetes' clients know it.
-JsonValue namespace_json(const std::string& name);
+// Every namespace exists implicitly. A stored Namespace only adds labels and annotations.
 
-/// Answers `/api/v1/namespaces`: those with objects that the caller may see. With `watch=true`, it
-/// streams the ones that appear and vanish, once a second at most. A client that resumes from an
-/// older resourceVersion gets all of them again. Throws ResourceError.
+std::string get_namespace(const ResourceSources& sources, const RequestContext& context,
+                          const std::string& name);
+
+/// Turns the first update of an implicit namespace into a create. Throws ResourceError for the
+/// deletion of one that has objects.
+void adapt_namespace_write(const ResourceSources& sources, const RequestContext& context,
+                           ResourceOperation& operation);
+
+/// Answers `/api/v1/namespaces`: those that are stored or have objects, as far as the caller may
+/// see them. With `watch=true`, it streams the ones that appear and vanish, once a second at most.
+/// A client that resumes from an older resourceVersion gets all of them again. Throws
+/// ResourceError.
 void serve_namespaces(const ResourceSources& sources, const RequestContext& context,
                       HttpResponse& response);
 

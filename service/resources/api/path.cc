@@ -17,9 +17,17 @@ namespace {
 constexpr std::size_t kMostShown = 128;
 
 ResourceError nothing_there(std::string_view path) {
+  const std::string_view group = path.substr(0, path.find('/'));
+  if (group.find('.') == std::string_view::npos || group == "rbac.authorization.k8s.io" ||
+      group == "networking.k8s.io")
+    return {404, "NotFound", "NotFound",
+            quote_start((group.empty() ? "/api" : "/apis/") + std::string(path), kMostShown) +
+                " is not supported: of Kubernetes' own types, Writ serves only Namespaces, Leases, "
+                "Events and CustomResourceDefinitions; use a custom resource"};
   return {404, "NotFound", "NotFound",
           "there is nothing at " + quote_start("/apis/" + std::string(path), kMostShown) +
-              "; `writ serve --definitions` declares types of resources"};
+              "; `writ serve --definitions` declares types of resources, as does applying a "
+              "CustomResourceDefinition"};
 }
 
 std::vector<std::string_view> split(std::string_view path) {
@@ -73,8 +81,8 @@ ResourcePath parse_resource_path(const Definitions& definitions, std::string_vie
     next = 4;
   }
   if (parts.size() <= next) throw nothing_there(path);
-  found.type =
-      definitions.find_plural(std::string(parts[0]) + "/" + std::string(parts[1]), parts[next]);
+  found.type = definitions.find_plural(
+      std::string(parts[0]) + (parts[0].empty() ? "" : "/") + std::string(parts[1]), parts[next]);
   const std::size_t left = parts.size() - next - 1;
   if (found.type == nullptr || left > 2) throw nothing_there(path);
   if (left > 0) found.name = parts[next + 1];
@@ -90,7 +98,8 @@ ResourcePath parse_resource_path(const Definitions& definitions, std::string_vie
     throw ResourceError(404, "NotFound", "NotFound",
                         "there is no namespace " + quote_start(found.name_space, kMostShown) +
                             ": it " + std::string(kNamespaceRule));
-  if (!found.name.empty() && !is_resource_name(found.name))
+  if (!found.name.empty() &&
+      !(found.type->built_in == BuiltIn::kNamespace ? is_namespace : is_resource_name)(found.name))
     throw ResourceError(404, "NotFound", "ResourceNotFound",
                         "there is no resource " + quote_start(found.name, kMostShown) +
                             ": its name " + std::string(kNameRule));

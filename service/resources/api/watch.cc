@@ -9,6 +9,7 @@
 #include "service/http/message/stream_broken.h"
 #include "service/resources/api/list_request.h"
 #include "service/resources/api/path.h"
+#include "service/resources/defaults.h"
 
 namespace writ {
 namespace {
@@ -62,9 +63,10 @@ class ResourceWatch {
                         "no");  // nginx would keep changes until there are many
     out_ = &context_.http->gate->open(response);
     if (!out_->write("") || (all_first_ && !send_all())) return;
-    while (Clock::now() < deadline_ && !out_->stopping() && out_->peer_open() && may_still_read()) {
+    while (Clock::now() < deadline_ && !out_->stopping() && out_->peer_open()) {
       const Position head =
           sources_.follower.wait_beyond(sent_, std::min(deadline_, Clock::now() + kLookAtClient));
+      if (!may_still_read()) return;
       if (head > sent_ && !send_changes(head)) return;
       if (!bookmark_now_and_then()) return;
     }
@@ -118,7 +120,7 @@ class ResourceWatch {
     const auto next = [&](std::string_view text, Position position) {
       if (!is_chosen(text)) return false;
       add("ADDED", form_.one(text, position));
-      if (text_.size() >= kWatchChunkBytes && !flush()) throw StreamBroken();
+      if (text_.size() >= kWatchChunkBytes && !(may_still_read() && flush())) throw StreamBroken();
       return true;
     };
     sources_.service.list(
@@ -130,10 +132,12 @@ class ResourceWatch {
 
   bool send_changes(Position head) {
     const TypeFeed::Type::News news = news_->after(sent_, head);
+    const auto types = sources_.service.definitions();
+    const KnownDefinition& type = *types->find(type_.type);
     for (const auto& change : news.changes) {
       if (is_here(change->name_space)) {
         if (change->erased) return end_expired();
-        tell(*change);
+        tell(type, *change);
       }
       sent_ = change->position;
       if (text_.size() >= kWatchChunkBytes && !flush()) return false;
@@ -149,15 +153,20 @@ class ResourceWatch {
   bool is_chosen(std::string_view text) const { return form_.is_chosen(text); }
 
   /// A change can also move an object into or out of the selection.
-  void tell(const TypeChange& change) {
-    const bool was = change.before && is_chosen(*change.before);
-    const bool is = change.after && is_chosen(*change.after);
+  void tell(const KnownDefinition& type, const TypeChange& change) {
+    std::optional<std::string> new_before, new_after;
+    if (change.after) new_after = with_new_defaults(context_, type, *change.after, change.position);
+    if (change.before && (!change.after || previous_ || !form_.chooses_all()))
+      new_before = with_new_defaults(context_, type, *change.before, {});
+    const auto& before = new_before ? new_before : change.before;
+    const auto& after = new_after ? new_after : change.after;
+    const bool was = before && is_chosen(*before), is = after && is_chosen(*after);
     if (!was && !is) return;
     add(!is    ? "DELETED"
         : !was ? "ADDED"
                : "MODIFIED",
-        form_.one(change.after ? *change.after : *change.before, change.position),
-        previous_ && change.before ? form_.one(*change.before, {}) : "");
+        form_.one(is ? *after : *before, change.position),
+        previous_ && before ? form_.one(*before, {}) : "");
   }
 
   std::string bookmark(const std::string& more = "") const {

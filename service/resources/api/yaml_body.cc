@@ -13,7 +13,8 @@ JsonValue parse_yaml_body(std::string_view body, const Definitions& definitions)
   const DocumentLimits limits{std::min<std::size_t>(8 << 20, (256 << 10) + 32 * body.size())};
   const auto schemas = [&](std::string_view api_version, std::string_view kind) {
     const KnownDefinition* const type = definitions.find_kind(api_version, kind);
-    return type == nullptr ? nullptr : &type->schema.declaration();
+    return type == nullptr || type->built_in == BuiltIn::kManifest ? nullptr
+                                                                   : &type->schema.declaration();
   };
   try {
     return YamlFile({only_document(read_documents(body, limits))}, schemas).documents().front();

@@ -57,7 +57,7 @@ class DeletionPass {
   }
 
   void process(const std::vector<UnfinishedDeletion>& page) {
-    definitions_ = service_.definitions();
+    if (!page.empty()) definitions_ = service_.types().refresh(deadline());
     using Request = std::tuple<std::string, std::string, std::string, std::string>;
     std::map<Request, std::vector<UnfinishedDeletion>> leaves;
     for (const UnfinishedDeletion& deletion : page) {

@@ -5,6 +5,7 @@
 #include <utility>
 
 #include "projections/resources/control.h"
+#include "projections/resources/expiring.h"
 #include "service/resources/lifecycle/deletion_pass.h"
 
 namespace writ {
@@ -73,6 +74,7 @@ void DeletionWorker::work() {
       const bool must_poll = pool_.read(std::chrono::steady_clock::now() + kDeletionTimeout,
                                         [](Connection& connection) {
                                           sweep_control(connection);
+                                          sweep_expired(connection);
                                           return has_foreground_deletions(connection);
                                         });
       if (must_poll)

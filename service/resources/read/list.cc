@@ -11,9 +11,12 @@
 #include "projections/resources/type_indexes.h"
 #include "schema/text/quote.h"
 #include "service/api/proto_time.h"
+#include "service/resources/defaults.h"
 #include "service/resources/read/cursor.h"
+#include "service/resources/registry/manifests.h"
 #include "service/resources/write/object.h"
 #include "service/resources/write/service.h"
+#include "service/rpc/memory_reservation.h"
 
 namespace writ {
 namespace {
@@ -85,7 +88,16 @@ std::vector<Range> ranges_of(const ResourceQuery& query) {
 std::string text_of(const ResourceQuery& query, const std::string& instance) {
   return json_text(JsonValue::Array{instance, query.type.id(), query.name_space, query.below,
                                     query.index, query.value, query.descending, query.chosen_by,
-                                    query.at, static_cast<int>(query.pages)});
+                                    query.is_exact ? "" : query.at, static_cast<int>(query.pages)});
+}
+
+std::string read_declared(StateReader& events, const RequestContext& context,
+                          const Definitions& types, const KnownDefinition& kind,
+                          const KnownDefinition& newest) {
+  MemoryReservation memory(&context);
+  memory.add(4 * parsed_size(newest.schema.declaration_text()));
+  const Latest recorded = events.recall({newest.stream()}, context.deadline).latest.front();
+  return declared_manifest(types, kind, newest, recorded ? *recorded : StreamState());
 }
 
 /// One list, or a page of one.
@@ -101,16 +113,20 @@ class ResourceList {
   using Begin = std::function<void(Position)>;
   using Next = std::function<bool(std::string_view text, Position)>;
 
-  ResourceList(ConnectionPool& pool, const RequestContext& context, const ResourceQuery& query,
-               const KnownDefinition& type, const Begin& begin, const Next& next)
+  ResourceList(ConnectionPool& pool, StateReader& events, const RequestContext& context,
+               const ResourceQuery& query, const Definitions& types, const Begin& begin,
+               const Next& next)
       : pool_(pool),
+        events_(events),
         context_(context),
         query_(query),
-        type_(type),
+        types_(types),
+        type_(*types.find(query.type)),
         begin_(begin),
         next_(next),
         text_(text_of(query, context.caller.instance)) {
-    what_.type = context.caller.instance + "/" + type.type.id();
+    what_.type = context.caller.instance + "/" + query.type.id();
+    if (query.at.empty() || query.is_exact) declared_ = declared_manifests(types, type_);
     what_.descending = query.descending;
   }
 
@@ -148,7 +164,7 @@ class ResourceList {
     told_ = looked_at_ = bytes_ = 0;
     key_ = start.key;
     if (!query_.cursor.empty())
-      cursor_ = given_cursor();
+      cursor_ = given_cursor(connection);
     else
       cursor_ = {now_in_seconds(),
                  query_.at.empty() ? start.head : moment_of(connection, query_.at),
@@ -175,15 +191,17 @@ class ResourceList {
     begin_(cursor_.at);
   }
 
-  PageCursor given_cursor() const {
+  PageCursor given_cursor(Connection& connection) const {
     try {
-      return read_cursor(query_.cursor, text_, key_);
+      PageCursor cursor = read_cursor(query_.cursor, text_, key_);
+      if (!query_.is_exact || cursor.at == moment_of(connection, query_.at)) return cursor;
     } catch (const ResourceError&) {
       if (query_.chosen_by_verbatim.empty()) throw;
-      ResourceQuery verbatim = query_;
-      verbatim.chosen_by = query_.chosen_by_verbatim;
-      return read_cursor(query_.cursor, text_of(verbatim, context_.caller.instance), key_);
     }
+    ResourceQuery verbatim = query_;  // as earlier releases signed it
+    verbatim.chosen_by = query_.chosen_by_verbatim;
+    verbatim.is_exact = false;
+    return read_cursor(query_.cursor, text_of(verbatim, context_.caller.instance), key_);
   }
 
   void choose_index(const ListStart& start) {
@@ -225,7 +243,7 @@ class ResourceList {
 
   template <typename Read>
   std::string walk(const Read& read) {
-    const bool has_end = query_.pages == ListPages::kLive;
+    const bool has_end = query_.pages == ListPages::kLive && declared_.empty();
     for (const Range& range : ranges_) {
       set_range(range);
       if (!query_.cursor.empty() && is_before(what_.after, cursor_.after))
@@ -233,7 +251,8 @@ class ResourceList {
       if (has_end && is_before(cursor_.until, what_.until)) what_.until = cursor_.until;
       while (is_before(what_.after, what_.until)) {
         context_.check_deadline();
-        const auto piece = read(query_.limit ? std::min(*query_.limit + 1, kPiece) : kPiece);
+        auto piece = read(query_.limit ? std::min(*query_.limit + 1, kPiece) : kPiece);
+        if (!declared_.empty()) add_declared(piece);
         if (piece.empty()) break;
         for (const ListedResource& one : piece)
           if (!take(one))
@@ -244,6 +263,29 @@ class ResourceList {
     return "";
   }
 
+  /// Adds the declared manifests up to the end of a piece, or all that are left. Their text is made
+  /// when they are sent.
+  void add_declared(std::vector<ListedResource>& piece) const {
+    const ListPlace end = piece.empty() ? what_.until : piece.back().place;
+    std::erase_if(piece,
+                  [&](const ListedResource& one) { return declared_.contains(one.place.name); });
+    for (const auto& [name, newest] : declared_)
+      if (const ListPlace place{"", "", name};
+          is_before(what_.after, place) && !is_before(end, place))
+        piece.push_back({place, newest->recorded, ""});
+    std::ranges::sort(piece,
+                      [&](const auto& a, const auto& b) { return is_before(a.place, b.place); });
+  }
+
+  /// What the client gets instead of the stored text, if anything.
+  std::optional<std::string> served_text(const ListedResource& one) const {
+    if (const auto found = declared_.find(one.place.name); found != declared_.end())
+      return read_declared(events_, context_, types_, type_, *found->second);
+    return query_.at.empty() || query_.is_exact
+               ? with_new_defaults(context_, type_, *one.text, one.position)
+               : std::nullopt;
+  }
+
   /// False when the page ends before it.
   bool take(const ListedResource& one) {
     const bool is_page = query_.limit.has_value();
@@ -251,19 +293,24 @@ class ResourceList {
     if (one.exists()) {
       if (is_page && (told_ == *query_.limit || bytes_ >= kMaxPageBytes)) return false;
       if (!one.text) throw erased(one.place.name);
-      if (next_(*one.text, one.position)) ++told_, bytes_ += one.text->size();
+      const std::optional<std::string> served = served_text(one);
+      const std::string& text = served ? *served : *one.text;
+      if (next_(text, one.position)) ++told_, bytes_ += text.size();
     }
     what_.after = one.place;
     return true;
   }
 
   ConnectionPool& pool_;
+  StateReader& events_;
   const RequestContext& context_;
   const ResourceQuery& query_;
+  const Definitions& types_;
   const KnownDefinition& type_;
   const Begin& begin_;
   const Next& next_;
   const std::string text_;
+  std::map<std::string, const KnownDefinition*> declared_;  // manifests that are not stored
   ListedResources what_;
   std::vector<Range> ranges_;
   std::string key_;
@@ -285,6 +332,37 @@ ResourceResult ResourceService::get_at(const RequestContext& context, const Reso
   return {name, "", *std::move(event->payload), event->position, false, {}};
 }
 
+std::pair<TypeRegistry::Types, Latest> ResourceService::read_with_type(
+    const RequestContext& context, const ResourceType& type, const std::string& stream) {
+  TypeRegistry::Types types = types_.current();
+  const KnownDefinition& known = *types->find(type);
+  std::vector<std::string> streams = {known.stream()};
+  if (!stream.empty()) streams.push_back(stream);
+  const std::vector<Latest> latest = events_.read(streams, context.deadline).latest;
+  if (known.revision == 0 && latest.front() && latest.front()->position != known.recorded)
+    types = types_.refresh(context.deadline);
+  return {std::move(types), latest.back()};
+}
+
+ResourceResult ResourceService::get(const RequestContext& context, const ResourceName& name) {
+  const auto [types, latest] =
+      read_with_type(context, name.type, resource_stream(context.caller.instance, name));
+  const KnownDefinition& type = *types->find(name.type);
+  if (const auto declared = declared_manifests(*types, type); declared.contains(name.name)) {
+    const KnownDefinition& newest = *declared.at(name.name);
+    return {name,  "", read_declared(events_, context, *types, type, newest), newest.recorded,
+            false, {}};
+  }
+  if (!latest || latest->payload == kNoObject) throw ResourceError::not_found(name);
+  return {
+      name,
+      "",
+      with_new_defaults(context, type, latest->payload, latest->position).value_or(latest->payload),
+      latest->position,
+      false,
+      {}};
+}
+
 std::string ResourceService::list(const RequestContext& context, const ResourceQuery& query,
                                   const std::function<void(Position)>& begin,
                                   const std::function<bool(std::string_view, Position)>& next) {
@@ -293,9 +371,10 @@ std::string ResourceService::list(const RequestContext& context, const ResourceQ
   if (!query.index.empty() && query.limit && query.pages == ListPages::kSnapshot)
     throw ResourceError::bad_request(
         "an index has no past, so its pages are no snapshot; say consistent or live");
+  read_with_type(context, query.type, "");
   std::string cursor;
-  by_newest_definitions(context, [&](const std::shared_ptr<const Definitions>& known) {
-    cursor = ResourceList(pool_, context, query, *known->find(query.type), begin, next).tell();
+  types_.with_newest(context.deadline, [&](const TypeRegistry::Types& known, bool) {
+    cursor = ResourceList(pool_, events_, context, query, *known, begin, next).tell();
   });
   return cursor;
 }

@@ -18,6 +18,10 @@ void reject_stale_definitions(const std::string& conninfo,
   if (definitions.empty()) return;
   Connection connection(conninfo);
   for (const Definition& definition : definitions) {
+    if (look_up(connection, "SELECT 1 FROM events WHERE stream = $1 AND version = 2",
+                {definition_stream(definition.type.id())})
+            .empty())
+      continue;
     JsonValue released = definition.declaration;  // as older servers recorded it
     released.object()->erase(kTransitionRules);
     const LookupRows newer = look_up(connection, kSupersededDefinition,

@@ -33,6 +33,7 @@ class Room {
     if (quotas_.all.empty() || is_surely_enough()) return std::vector<std::string>();
     count();
     if (quotas_.are_met()) return std::vector<std::string>();
+    view_.require_all_types();  // any of them may refer to a candidate
     return choose_evictions(write_, quotas_, view_, reader_, reads_, batching);
   }
 

@@ -2,15 +2,29 @@
 
 #include <algorithm>
 #include <limits>
+#include <set>
 
 #include "projections/resources/history.h"
 #include "projections/resources/life_index.h"
 #include "projections/resources/table.h"
+#include "schema/resources/definition/declaration.h"
 #include "schema/text/quote.h"
+#include "service/resources/defaults.h"
 #include "service/resources/write/object.h"
 #include "service/resources/write/validation.h"
 
 namespace writ {
+namespace {
+
+bool has_delete_rules(const KnownDefinition& type) {
+  if (!type.validate || needs_code(type.declaration)) return type.validate != nullptr;
+  for (const char* const on : {"/rules/on", "/rules/true"})  // YAML reads `on` as true
+    for (const JsonValue* operation : values_at(type.declaration, on))
+      if (*operation == JsonValue("delete")) return true;
+  return false;
+}
+
+}  // namespace
 
 void Cascade::load_owned() {
   std::vector<std::string> uids;
@@ -24,7 +38,7 @@ void Cascade::load_owned() {
   OwnedResources owned = write_.dependents.value_or(OwnedResources{{}, false});
   if (!write_.dependents && !batching_.defer_cascade) {
     owned = find_owned(reader_, write_.instance, uids);
-    prepared_.reads.owned = {write_.instance, uids, owned};
+    prepared_.reads.owned.push_back({write_.instance, uids, owned});
     batching_.loaded_dependents = !owned.keys.empty();
   }
   all_owned_are_known_ = owned.all;
@@ -62,14 +76,60 @@ void Cascade::end(const ResourceOperation& operation, std::size_t place,
   events_.record(target, kResourceUpdated, *std::move(after), true);
 }
 
+void Cascade::check_adoption(const ResourceOperation& operation, const JsonValue& before,
+                             const JsonValue& after) {
+  require_deletable(operation, before);
+  if (owners_of(after).empty()) return;
+  view_.require_all_types();
+  const bool has_rules = std::ranges::any_of(view_.definitions().all(), has_delete_rules);
+  const bool may_end =
+      std::ranges::count(write_.operations, Verb::kDelete, &ResourceOperation::verb) > 0;
+  if (!has_rules && !may_end) return;
+  std::vector<std::string> uids = {std::string(before.text_at({"metadata", "uid"}))};
+  const OwnedResources owned = find_owned(reader_, write_.instance, uids);
+  prepared_.reads.owned.push_back({write_.instance, uids, owned});
+  // A later operation may delete the new owner.
+  all_owned_are_known_ &= owned.all;
+  deletable_.push_back(uids.front());
+  for (std::string& uid : view_.load(owned.keys)) deletable_.push_back(std::move(uid));
+  if (!has_rules) return;
+  if (!owned.all)
+    throw ResourceError::invalid(
+        operation.about(), "TooManyDependents", "metadata.ownerReferences",
+        "metadata.ownerReferences: an adoption checks the delete rules of at most 100 dependents "
+        "with 512 KiB; adopt the object before it owns more");
+  std::set<std::string> seen;
+  for (std::size_t i = 0; i < uids.size(); ++i)
+    for (const std::string& stream : view_.owned_by(uids[i])) {
+      if (!seen.insert(stream).second) continue;
+      const JsonValue& dependent = *view_.find(stream).value;
+      require_deletable(operation, dependent);
+      uids.emplace_back(dependent.text_at({"metadata", "uid"}));
+    }
+}
+
+void Cascade::require_deletable(const ResourceOperation& operation, const JsonValue& object) {
+  const KnownDefinition* const type = view_.type_of(object);
+  if (type == nullptr) return;  // no cascade deletes it either
+  view_.check_definition(*type);
+  const std::string stream = stream_of(object);
+  const auto defaulted = events_.defaulted(*type, stream);
+  if (const auto refusal = view_.validate(
+          *type, change_of(write_, operation, defaulted ? &*defaulted : &object, nullptr)))
+    throw ResourceError::invalid(
+        operation.about(), "OwnerChangeForbidden", "metadata.ownerReferences",
+        "metadata.ownerReferences: can only be changed by a caller who may delete " +
+            name_in_instance(stream) + ": " + refusal->message);
+}
+
 /// See DeletionRequest. One query answers for all objects that this write may delete.
 bool Cascade::is_blocked(const std::string& uid) {
   if (deletable_.empty()) return false;
-  if (prepared_.reads.foreground.uids.empty()) {
+  if (auto& read = prepared_.reads.foreground; read.uids.size() < deletable_.size()) {
     std::vector<std::string> namespaces;
     for (const ResourceOperation& one : write_.operations) namespaces.push_back(one.name_space);
     blocked_ = find_blocked(reader_, write_.instance, namespaces, deletable_);
-    prepared_.reads.foreground = {deletable_, blocked_.as_of};
+    read = {deletable_, read.uids.empty() ? blocked_.as_of : read.as_of};
   }
   return blocked_.uids.contains(uid);
 }
@@ -81,7 +141,11 @@ bool Cascade::may_cascade(const ResourceOperation& operation, std::size_t place,
   const KnownDefinition* const type = view_.type_of(before);
   if (type == nullptr || operation.verb != Verb::kDelete) return false;
   view_.check_definition(*type);
-  ResourceChange change = change_of(write_, operation, &before, after);
+  const auto old_self = events_.defaulted(*type, stream_of(before));
+  const auto self =
+      old_self && after != nullptr ? with_new_defaults(*type, *after, {}, {}) : std::nullopt;
+  ResourceChange change =
+      change_of(write_, operation, old_self ? &*old_self : &before, self ? &*self : after);
   if (after != nullptr) change.part = ResourceChange::Part::kMetadata;
   const auto refusal = view_.validate(*type, change);
   std::string& warning = prepared_.results[place].warning;

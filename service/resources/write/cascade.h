@@ -25,11 +25,16 @@ class Cascade {
   void load_owned();
   /// Deletes an object and what it owns, unless finalizers or other owners prevent that.
   void end(const ResourceOperation& operation, std::size_t place, const std::string& stream);
+  /// Owners decide with whose deletion an object goes. So whoever changes them must pass the delete
+  /// rules of the object and of all that would go with it. Throws ResourceError.
+  void check_adoption(const ResourceOperation& operation, const JsonValue& before,
+                      const JsonValue& after);
 
  private:
   using Target = EventBuilder::Target;
   using Verb = ResourceOperation::Verb;
 
+  void require_deletable(const ResourceOperation& operation, const JsonValue& object);
   bool is_blocked(const std::string& uid);
   bool may_cascade(const ResourceOperation& operation, std::size_t place, const JsonValue& before,
                    const JsonValue* after);

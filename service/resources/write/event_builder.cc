@@ -6,6 +6,7 @@
 #include "projections/resources/life_index.h"
 #include "projections/resources/table.h"
 #include "schema/resources/object_diff.h"
+#include "service/resources/defaults.h"
 #include "service/resources/write/index_cost.h"
 #include "service/resources/write/object.h"
 
@@ -18,6 +19,10 @@ constexpr std::size_t kMaxCommitBytes = 8 << 20;  // of the objects that it chan
 
 void EventBuilder::record(const Target& target, std::string_view type, JsonValue object,
                           bool is_free) {
+  if (record_defaults(target)) {  // a deletion's step starts from the stored object
+    target.type.schema.fill_defaults(object, reserve_);
+    sort_lists(target.type.sorted, &object);
+  }
   std::string text = json_text(object);
   const auto most = static_cast<std::size_t>(write_.limits ? write_.limits->object_bytes
                                                            : ResourceLimits().object_bytes);
@@ -40,6 +45,29 @@ void EventBuilder::record(const Target& target, std::string_view type, JsonValue
 }
 
 /// If a change ends the object, the caller gets its last state.
+std::optional<JsonValue> EventBuilder::defaulted(const KnownDefinition& type,
+                                                 const std::string& stream) {
+  const ObjectView::Object& stored = view_.find(stream);
+  if (!stored.value || has_changed(stream)) return std::nullopt;
+  return with_new_defaults(type, *stored.value, stored.position, reserve_);
+}
+
+/// Skips defaults that cannot be indexed, since they must not block a deletion or a correction.
+bool EventBuilder::record_defaults(const Target& target) {
+  std::optional<JsonValue> object = defaulted(target.type, target.stream);
+  if (!object ||
+      !fits_indexes(target.type, target.stream, *view_.find(target.stream).value, *object))
+    return false;
+  size_of(target.stream);  // which makes it a changed object
+  record({target.type, target.stream, {}}, kResourceUpdated, *std::move(object), true);
+  NewEvent& event = prepared_.events.back();
+  event.actor = kDefaultsActor;
+  event.reason =
+      "defaults of the definition at position " + std::to_string(target.type.recorded.value);
+  told_bytes_ += event.payload.size();
+  return true;
+}
+
 void EventBuilder::record_removal(const Target& target) {
   Size& size = size_of(target.stream);
   size = {.status_before = size.status_before};

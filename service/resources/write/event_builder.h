@@ -15,8 +15,8 @@ namespace writ {
 class EventBuilder {
  public:
   EventBuilder(const ResourceWrite& write, const WriteBatching& batching, ObjectView& view,
-               PreparedWrite& prepared)
-      : write_(write), batching_(batching), view_(view), prepared_(prepared) {}
+               PreparedWrite& prepared, const ReserveMemory& reserve)
+      : write_(write), batching_(batching), view_(view), prepared_(prepared), reserve_(reserve) {}
 
   /// An object that an event is about.
   struct Target {
@@ -34,6 +34,10 @@ class EventBuilder {
   /// Finishes an operation without an event. An earlier one may have changed the object.
   void leave(std::size_t place, const std::string& stream, const JsonValue& object);
 
+  /// An object as readers see it, if that differs from the stored one. `record` gives the
+  /// difference an event of its own.
+  std::optional<JsonValue> defaulted(const KnownDefinition& type, const std::string& stream);
+
   bool has_changed(const std::string& stream) const { return sizes_.contains(stream); }
   /// What quotas count, by stream.
   std::map<std::string, ChangedSize> changed_sizes() const;
@@ -48,6 +52,7 @@ class EventBuilder {
     std::size_t beside_status() const { return bytes - static_cast<std::size_t>(status); }
   };
 
+  bool record_defaults(const Target& target);
   void add(const Target& target, std::string_view type, std::string payload,
            const JsonValue* object);
   void set_entries(const Target& target, const JsonValue* object, NewEvent& event);
@@ -61,6 +66,7 @@ class EventBuilder {
   const WriteBatching& batching_;
   ObjectView& view_;
   PreparedWrite& prepared_;
+  const ReserveMemory& reserve_;
   std::map<std::string, Size> sizes_;  // by stream
   std::size_t told_bytes_ = 0;
 };

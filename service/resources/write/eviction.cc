@@ -32,8 +32,8 @@ class Eviction {
         read_(view.listed()) {
     for (const auto& [stream, position] : reads.streams) read_.insert(stream);
     for (const JsonValue* object : view.changed_objects())
-      if (const auto& references = view.type_of(*object)->references)
-        for (std::string& uid : references(*object)) referenced_.insert(std::move(uid));
+      if (const KnownDefinition* type = view.type_of(*object); type != nullptr && type->references)
+        for (std::string& uid : type->references(*object)) referenced_.insert(std::move(uid));
   }
 
   std::optional<std::vector<std::string>> choose() {

@@ -1,5 +1,6 @@
 #include "service/resources/write/generated_names.h"
 
+#include <algorithm>
 #include "events/sha256.h"
 
 namespace writ {
@@ -31,6 +32,8 @@ std::string name_of(const ResourceWrite& write, std::size_t operation) {
     return std::string(given);
   std::string name(what.body.text_at({"metadata", "generateName"}));
   if (name.empty()) name = what.type->singular + "-";
+  constexpr std::size_t kMaxNameBytes = 253;
+  name.resize(std::min(name.size(), kMaxNameBytes - kGeneratedLetters));
   constexpr std::string_view kLetters = "bcdfghjklmnpqrstvwxz2456789bcdfg";  // no words
   const Digest digest = digest_of(write, operation, "name");
   for (std::size_t i = 0; i < kGeneratedLetters; ++i) name += kLetters[digest[i] % 32];

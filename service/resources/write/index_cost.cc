@@ -100,6 +100,19 @@ std::size_t set_index_entries(const KnownDefinition& type, const JsonValue* befo
   return has + (had + paths) / 4;
 }
 
+bool fits_indexes(const KnownDefinition& type, const std::string& stream, const JsonValue& before,
+                  const JsonValue& after) {
+  NewEvent trial{{stream}, kResourceUpdated, "", {}};
+  try {
+    set_index_entries(type, &before, &after, false, trial);
+    return true;
+  } catch (const NotIndexable&) {
+    return false;
+  } catch (const ResourceError&) {
+    return false;
+  }
+}
+
 void check_eviction_cost(std::size_t objects, std::size_t cost) {
   if (objects > 1 && cost > kMaxEvictedEntries / 4)
     throw ResourceError(403, "Forbidden", "ResourceQuotaExceeded",

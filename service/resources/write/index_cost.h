@@ -22,6 +22,10 @@ inline constexpr std::size_t kBatchBytesPerEntry = 700;
 std::size_t set_index_entries(const KnownDefinition& type, const JsonValue* before,
                               const JsonValue* after, bool is_first, NewEvent& event);
 
+/// Whether `set_index_entries` accepts this update.
+bool fits_indexes(const KnownDefinition& type, const std::string& stream, const JsonValue& before,
+                  const JsonValue& after);
+
 /// Throws ResourceError if a write costs more than `kMaxEntriesPerCommit`. The `bytes` of its
 /// objects count too.
 void check_commit_cost(std::size_t entries, std::size_t bytes);

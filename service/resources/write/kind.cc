@@ -1,10 +1,7 @@
 #include "service/resources/write/kind.h"
 
 #include "events/log/integrity/erasure.h"
-#include "projections/replay/index_build.h"
-#include "projections/resources/history.h"
 #include "projections/resources/table.h"
-#include "schema/resources/object_diff.h"
 
 namespace writ {
 namespace {
@@ -64,28 +61,13 @@ Decision decide(ResourceCommand& command, Reader& reader) {
           ResourceError(410, "Gone", "Erased", "the version to revert to was just erased")};
   if (command.prepared.refusal) return Rejected{*command.prepared.refusal};
   if (command.dry_run) return std::vector<NewEvent>();
-  return command.prepared.events;
-}
-
-Decision decide(const DefinitionCommand& command, Reader& reader) {
-  const StreamName stream{definition_stream(command.type)};
-  const Latest latest = reader.latest(stream);
-  if ((latest ? latest->position : Position{0}) != command.before)
-    return Rejected{ResourcesMoved()};
-  NewEvent event{stream,
-                 latest ? kDefinitionChanged : kDefinitionCreated,
-                 command.declaration,
-                 {},
-                 std::vector<std::string>()};
-  if (latest)
-    event.changed_paths = changed_pointers(read_stored(latest->payload, "the definition before"),
-                                           read_stored(command.declaration, "the definition"));
-  if (!command.built.empty()) {
-    auto entries = last_entries(reader, command.type, command.built, command.built_up_to);
-    if (!entries) return Rejected{ResourcesMoved()};
-    event.index_entries = *std::move(entries);
+  std::vector<NewEvent> events = command.prepared.events;
+  for (const DefinitionCommand& definition : command.declared) {
+    auto event = decide_definition(definition, reader);
+    if (!event) return Rejected{ResourcesMoved()};
+    events.push_back(*std::move(event));
   }
-  return std::vector<NewEvent>{std::move(event)};
+  return events;
 }
 
 }  // namespace
@@ -96,22 +78,6 @@ StreamKind resource_kind(std::vector<Definition> in_code) {
   kind.load = [](const std::any& body) { return load(*std::any_cast<const ResourceBody&>(body)); };
   kind.decide = [](const std::any& body, Reader& reader) {
     return decide(*std::any_cast<const ResourceBody&>(body), reader);
-  };
-  return kind;
-}
-
-StreamKind definition_kind() {
-  StreamKind kind;
-  kind.name = kDefinitionKind;
-  kind.stream_prefix = kDefinitionStreamPrefix;
-  kind.event_types = {kDefinitionCreated, kDefinitionChanged};
-  kind.history = definition_history();
-  kind.load = [](const std::any& body) {
-    const auto& command = std::any_cast<const DefinitionCommand&>(body);
-    return std::vector<StreamName>{{definition_stream(command.type)}};
-  };
-  kind.decide = [](const std::any& body, Reader& reader) {
-    return decide(std::any_cast<const DefinitionCommand&>(body), reader);
   };
   return kind;
 }

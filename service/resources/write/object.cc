@@ -9,15 +9,20 @@
 #include "schema/resources/names.h"
 #include "schema/text/quote.h"
 #include "service/resources/write/deletion.h"
+#include "service/resources/write/owners.h"
 
 namespace writ {
 namespace {
 
 constexpr std::size_t kMostAnnotations = 256 * 1024;  // in bytes, names and values
 // Who writes may repeat them, but not change them.
-constexpr std::array<std::string_view, 8> kOwned = {
-    "creationTimestamp", "deletionTimestamp", "generateName", "generation", "name",
-    "namespace",         "ownerReferences",   "uid"};
+constexpr std::array<std::string_view, 7> kOwned = {"creationTimestamp",
+                                                    "deletionTimestamp",
+                                                    "generateName",
+                                                    "generation",
+                                                    "name",
+                                                    "namespace",
+                                                    "uid"};
 
 void fail(const ResourceOperation& operation, const std::string& path, const std::string& rule) {
   throw ResourceError::invalid(operation.about(), "FieldValueInvalid", path, path + ": " + rule);
@@ -193,6 +198,10 @@ void check_names(const ResourceOperation& operation) {
     refuse("metadata.namespace", "must be empty for this type");
   if (operation.type->namespaced && !is_namespace(operation.name_space))
     refuse("metadata.namespace", kNamespaceRule);
+  if (operation.type->built_in == BuiltIn::kNamespace) {
+    if (!is_namespace(operation.name)) refuse("metadata.name", kNamespaceRule);
+    return;
+  }
   if (!is_resource_name(operation.name)) refuse("metadata.name", kNameRule);
 }
 
@@ -277,6 +286,11 @@ JsonValue changed_object(const ResourceOperation& operation, const JsonValue& be
   JsonValue own = *before.find({"metadata"});
   for (const char* field : {"labels", "annotations", "finalizers"}) own.object()->erase(field);
   set_maps(operation, wanted, own);
+  // A replacement may leave out the metadata that it does not care about. One that was read from
+  // the server has its creation time, and means what it leaves out.
+  if (operation.verb != Verb::kReplace || find_metadata(wanted, "ownerReferences") != nullptr ||
+      find_metadata(wanted, "creationTimestamp") != nullptr)
+    set_owners(operation, wanted, own);
   const std::vector<std::string> had = finalizers_of(operation, before);
   const std::vector<std::string> has = finalizers_of(operation, wanted);
   for (const std::string& name : has)
@@ -293,6 +307,8 @@ JsonValue changed_object(const ResourceOperation& operation, const JsonValue& be
     if (operation.only_part) check_only_part(operation, before, wanted, own);
     if (operation.part == Part::kMetadata) {
       only["metadata"] = std::move(own);
+      if (owners_differ(before, only))
+        fail(operation, "metadata.ownerReferences", "are changed by `patch`");
     } else if (const JsonValue* const given = wanted.find({"status"})) {
       only["status"] = *given;
     } else {

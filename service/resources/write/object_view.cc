@@ -10,6 +10,7 @@
 #include "projections/resources/sort_key.h"
 #include "projections/resources/table.h"
 #include "schema/resources/names.h"
+#include "service/resources/built_in_types.h"
 #include "service/resources/write/object.h"
 
 namespace writ {
@@ -43,11 +44,24 @@ std::optional<std::string> place_in(const Definition::Values& index, const JsonV
 }  // namespace
 
 void ObjectView::check_definition(const KnownDefinition& type) {
-  const std::string stream = type.stream();
-  const Latest latest = reader_.latest({stream});
-  const Position position = latest ? latest->position : Position{0};
-  reads_.streams[stream] = position;
-  if (position != type.recorded) throw DefinitionChanged(type.type.id());
+  const auto check = [&](const std::string& stream, Position known) {
+    const Latest latest = reader_.latest({stream});
+    if ((latest ? latest->position : Position{0}) != known) throw DefinitionChanged(type.type.id());
+    reads_.streams[stream] = known;
+  };
+  if (type.built_in == BuiltIn::kNo) check(type.stream(), type.recorded);
+  if (type.manifest.value > 0) check(manifest_stream(crd_type(), type.crd_name()), type.manifest);
+}
+
+void ObjectView::require_all_types() const {
+  if (!knows_all_types_) throw DefinitionChanged("");
+}
+
+const KnownDefinition* ObjectView::find_type(std::string_view api_version,
+                                             std::string_view kind) const {
+  const KnownDefinition* const type = definitions_.find_kind(api_version, kind);
+  if (type == nullptr || type->retired) require_all_types();
+  return type != nullptr && type->built_in == BuiltIn::kNo ? type : nullptr;
 }
 
 ObjectView::Object& ObjectView::find(const std::string& stream) {
@@ -148,7 +162,7 @@ void ObjectView::set(const std::string& stream, const KnownDefinition* type,
 
 const KnownDefinition& ObjectView::type_of(std::string_view api_version,
                                            std::string_view kind) const {
-  const KnownDefinition* const type = definitions_.find_kind(api_version, kind);
+  const KnownDefinition* const type = find_type(api_version, kind);
   if (type != nullptr) return *type;
   throw std::logic_error("a rule looks for objects of the kind " + std::string(kind) + " in " +
                          std::string(api_version) + ", which is not defined");

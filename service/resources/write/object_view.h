@@ -18,9 +18,13 @@ namespace writ {
 /// everything that was read.
 class ObjectView final : private ResourceLookup {
  public:
-  ObjectView(const std::string& instance, const Definitions& definitions, WriteReader& reader,
+  ObjectView(const ResourceWrite& write, const Definitions& definitions, WriteReader& reader,
              ResourceReads& reads)
-      : instance_(instance), definitions_(definitions), reader_(reader), reads_(reads) {}
+      : instance_(write.instance),
+        knows_all_types_(write.knows_all_types),
+        definitions_(definitions),
+        reader_(reader),
+        reads_(reads) {}
 
   /// The log's definition decides: throws DefinitionChanged when it has a newer one.
   void check_definition(const KnownDefinition& type);
@@ -45,9 +49,13 @@ class ObjectView final : private ResourceLookup {
   bool was_there(const std::string& stream) const;
 
   const Definitions& definitions() const { return definitions_; }
+  /// Another server may have added types. Throws DefinitionChanged unless they were refreshed.
+  void require_all_types() const;
+  /// Null for an unknown or built-in kind.
+  const KnownDefinition* find_type(std::string_view api_version, std::string_view kind) const;
   /// Null when it is not known.
   const KnownDefinition* type_of(const JsonValue& object) const {
-    return definitions_.find_kind(object.text_at({"apiVersion"}), object.text_at({"kind"}));
+    return find_type(object.text_at({"apiVersion"}), object.text_at({"kind"}));
   }
 
   /// Of an object that this write has changed.
@@ -88,6 +96,7 @@ class ObjectView final : private ResourceLookup {
   void note_owners(const std::string& stream, const JsonValue& object);
 
   const std::string& instance_;
+  const bool knows_all_types_;
   const Definitions& definitions_;
   WriteReader& reader_;
   ResourceReads& reads_;

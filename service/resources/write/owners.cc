@@ -1,5 +1,9 @@
 #include "service/resources/write/owners.h"
 
+#include <algorithm>
+#include <array>
+#include <set>
+#include <span>
 #include "projections/resources/life_index.h"
 #include "schema/text/quote.h"
 
@@ -7,6 +11,7 @@ namespace writ {
 namespace {
 
 constexpr std::size_t kMostOwners = 16;
+constexpr std::size_t kMaxAncestors = 1000;  // all are in the read set
 constexpr char kPath[] = "metadata.ownerReferences";
 
 [[noreturn]] void fail(const ResourceOperation& operation, const std::string& cause,
@@ -42,7 +47,7 @@ JsonValue read_reference(const ResourceOperation& operation, const std::string& 
 const JsonValue* find_named(ObjectView& view, const JsonValue& object, const JsonValue& reference) {
   const std::string_view api_version = reference.text_at({"apiVersion"});
   const std::string_view kind = reference.text_at({"kind"});
-  const KnownDefinition* const type = view.definitions().find_kind(api_version, kind);
+  const KnownDefinition* const type = view.find_type(api_version, kind);
   if (type == nullptr) return nullptr;
   const std::string_view name_space = object.text_at({"metadata", "namespace"});
   const ResourceName name{type->type, std::string(type->namespaced ? name_space : ""),
@@ -51,24 +56,82 @@ const JsonValue* find_named(ObjectView& view, const JsonValue& object, const Jso
   return owner ? &*owner : nullptr;
 }
 
+std::span<const JsonValue> references_of(const JsonValue* object) {
+  const JsonValue* const list =
+      object == nullptr ? nullptr : find_metadata(*object, "ownerReferences");
+  return list == nullptr ? std::span<const JsonValue>() : *list->array();
+}
+
+bool has_owner(const JsonValue* object, const JsonValue& reference) {
+  return std::ranges::any_of(references_of(object), [&](const JsonValue& one) {
+    return std::ranges::all_of(
+        std::array{"apiVersion", "kind", "name", "uid"},
+        [&](const char* field) { return one.text_at({field}) == reference.text_at({field}); });
+  });
+}
+
+auto count_controllers(const JsonValue* object) {
+  return std::ranges::count_if(references_of(object), [](const JsonValue& one) {
+    const JsonValue* const flag = one.find({"controller"});
+    return flag != nullptr && *flag == JsonValue(true);
+  });
+}
+
+/// `seen`: the owners that are known not to lead to `object`.
+void refuse_cycle(const ResourceOperation& operation, const std::string& path, ObjectView& view,
+                  const JsonValue& object, const JsonValue* owner,
+                  std::set<const JsonValue*>& seen) {
+  for (std::vector<const JsonValue*> open = {owner}; !open.empty();) {
+    const JsonValue* const next = open.back();
+    open.pop_back();
+    if (next == nullptr || !seen.insert(next).second) continue;
+    if (next->text_at({"metadata", "uid"}) == object.text_at({"metadata", "uid"}))
+      fail(operation, "OwnershipCycle", path,
+           "the object would own itself, directly or through others; remove the opposite reference "
+           "first");
+    if (seen.size() > kMaxAncestors)
+      fail(operation, "TooManyOwners", path,
+           "an adoption may add at most 1,000 direct and indirect owners; choose an owner further "
+           "up");
+    for (const JsonValue& reference : references_of(next))
+      open.push_back(find_owner(view, *next, reference));
+  }
+}
+
 }  // namespace
 
-void set_owners(const ResourceOperation& operation, ObjectView& view, JsonValue& object) {
-  const JsonValue* const given = operation.body.find({"metadata", "ownerReferences"});
-  if (given == nullptr || given->is_null()) return;
+void set_owners(const ResourceOperation& operation, const JsonValue& wanted, JsonValue& metadata) {
+  metadata.object()->erase("ownerReferences");
+  const JsonValue* const given = find_metadata(wanted, "ownerReferences");
+  if (given == nullptr) return;
   if (given->array() == nullptr) fail(operation, "FieldValueTypeInvalid", kPath, "must be a list");
   if (given->array()->size() > kMostOwners)
     fail(operation, "FieldValueInvalid", kPath, "an object has at most 16 owners");
   JsonValue::Array owners;
-  for (const JsonValue& one : *given->array()) {
-    const std::string path = path_of(owners.size());
-    JsonValue reference = read_reference(operation, path, one);
+  for (const JsonValue& one : *given->array())
+    owners.push_back(read_reference(operation, path_of(owners.size()), one));
+  if (!owners.empty()) metadata["ownerReferences"] = std::move(owners);
+}
+
+bool owners_differ(const JsonValue& before, const JsonValue& after) {
+  return !std::ranges::equal(references_of(&before), references_of(&after));
+}
+
+void resolve_owners(const ResourceOperation& operation, ObjectView& view, const JsonValue* before,
+                    JsonValue& object) {
+  if (references_of(&object).empty()) return;
+  for (JsonValue& reference : *object["metadata"]["ownerReferences"].array()) {
+    if (has_owner(before, reference)) continue;
+    const KnownDefinition* const type =
+        view.find_type(reference.text_at({"apiVersion"}), reference.text_at({"kind"}));
+    // Naming an owner reveals whether it exists.
+    if (type != nullptr && !type->namespaced && !operation.sees_cluster_scope)
+      throw ResourceError(403, "Forbidden", "permission_denied",
+                          "naming a cluster-scoped owner needs the role viewer on *");
     if (reference.text_at({"uid"}).empty())
       if (const JsonValue* const owner = find_named(view, object, reference))
         reference["uid"] = owner->text_at({"metadata", "uid"});
-    owners.push_back(std::move(reference));
   }
-  if (!owners.empty()) object["metadata"]["ownerReferences"] = std::move(owners);
 }
 
 const JsonValue* find_owner(ObjectView& view, const JsonValue& object, const JsonValue& reference) {
@@ -78,11 +141,16 @@ const JsonValue* find_owner(ObjectView& view, const JsonValue& object, const Jso
   return same ? owner : nullptr;
 }
 
-void check_owners(const ResourceOperation& operation, ObjectView& view, const JsonValue& object) {
-  const JsonValue* const references = object.find({"metadata", "ownerReferences"});
-  if (references == nullptr) return;
-  for (std::size_t i = 0; i < references->array()->size(); ++i) {
-    const JsonValue& reference = (*references->array())[i];
+void check_owners(const ResourceOperation& operation, ObjectView& view, const JsonValue* before,
+                  const JsonValue& object) {
+  if (before != nullptr && count_controllers(&object) > 1 &&
+      count_controllers(&object) > count_controllers(before))
+    fail(operation, "FieldValueInvalid", kPath, "only one owner can be the controller");
+  const std::span<const JsonValue> references = references_of(&object);
+  std::set<const JsonValue*> ancestors;
+  for (std::size_t i = 0; i < references.size(); ++i) {
+    const JsonValue& reference = references[i];
+    if (has_owner(before, reference)) continue;
     const JsonValue* const owner = find_owner(view, object, reference);
     const std::string name = std::string(reference.text_at({"kind"})) + " " +
                              quote_start(reference.text_at({"name"}), 64);
@@ -92,6 +160,7 @@ void check_owners(const ResourceOperation& operation, ObjectView& view, const Js
     if (is_terminating(*owner))
       fail(operation, "OwnerTerminating", path_of(i),
            name + " is being deleted, and can own nothing new");
+    if (before != nullptr) refuse_cycle(operation, path_of(i), view, object, owner, ancestors);
   }
 }
 

@@ -24,8 +24,8 @@ class Preparation {
         reader_(reader),
         batching_(batching),
         reserve_(reserve),
-        view_(write.instance, definitions, reader, prepared_.reads),
-        events_(write, batching, view_, prepared_),
+        view_(write, definitions, reader, prepared_.reads),
+        events_(write, batching, view_, prepared_, reserve),
         cascade_(write, reader, batching, view_, events_, prepared_) {}
 
   PrepareResult run() {
@@ -64,6 +64,7 @@ class Preparation {
 
   void run(const ResourceOperation& operation, std::size_t place) {
     check_names(operation);
+    if (operation.type->retired) view_.require_all_types();
     if (operation.type->retired && operation.verb != Verb::kDelete) refuse_retired(operation);
     view_.check_definition(*operation.type);
     const std::string stream = resource_stream(write_.instance, operation.about());
@@ -91,10 +92,11 @@ class Preparation {
     if (view_.find(stream).value) throw ResourceError::already_exists(operation.about());
     const std::string uid = made_uid(write_, place);
     JsonValue object = new_object(operation, uid, write_.now);
-    set_owners(operation, view_, object);
+    set_owners(operation, operation.body, object["metadata"]);
+    resolve_owners(operation, view_, nullptr, object);
     normalise(operation, place, object, nullptr, unknown_metadata(operation.body));
     check_rules(operation, nullptr, &object);
-    check_owners(operation, view_, object);
+    check_owners(operation, view_, nullptr, object);
     prepared_.results[place].uid = uid;
     prepared_.results[place].created = true;
     events_.record({*operation.type, stream, place}, kResourceCreated, std::move(object));
@@ -105,8 +107,10 @@ class Preparation {
     check_preconditions(operation, *object.value, version_of(object));
     note_unknown(operation, {}, prepared_.results[place].unknown);
     // An object that is already being deleted is only finished, unless its policy is to change.
-    if (!is_terminating(*object.value) || changes_policy(operation, *object.value))
-      check_rules(operation, &*object.value, nullptr);
+    if (!is_terminating(*object.value) || changes_policy(operation, *object.value)) {
+      const std::optional<JsonValue> defaulted = events_.defaulted(*operation.type, stream);
+      check_rules(operation, defaulted ? &*defaulted : &*object.value, nullptr);
+    }
     cascade_.end(operation, place, stream);
   }
 
@@ -124,7 +128,8 @@ class Preparation {
 
   void change(const ResourceOperation& operation, std::size_t place, const std::string& stream,
               const ObjectView::Object& object) {
-    const JsonValue& before = *object.value;
+    const std::optional<JsonValue> defaulted = events_.defaulted(*operation.type, stream);
+    const JsonValue& before = defaulted ? *defaulted : *object.value;
     JsonValue after = patched_object(operation, before, version_of(object), reserve_);
     if (operation.verb == Verb::kReplace && events_.has_changed(stream) && names_version(operation))
       throw ResourceError::version_conflict(
@@ -133,10 +138,15 @@ class Preparation {
           "put the replacement first");
     const std::vector<std::string> unknown = unknown_metadata(after);
     after = changed_object(operation, before, std::move(after));
+    if (owners_differ(before, after)) resolve_owners(operation, view_, &before, after);
     const bool is_free = only_removes_finalizers(before, after);
     normalise(operation, place, after, &before, unknown);
     set_generation(after, before);
     check_rules(operation, &before, &after);
+    if (owners_differ(before, after)) {
+      check_owners(operation, view_, &before, after);
+      cascade_.check_adoption(operation, before, after);
+    }
     if (after == before) return events_.leave(place, stream, before);
     const bool ends = is_terminating(after) && !has_finalizers(after);
     events_.record({*operation.type, stream, place}, kResourceUpdated, std::move(after), is_free);

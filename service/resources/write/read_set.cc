@@ -16,9 +16,9 @@ bool ResourceReads::are_true(Reader& reader) const {
     const Latest latest = reader.latest({stream});
     if ((latest ? latest->position : Position{0}) != position) return false;
   }
-  if (!owned.by.empty()) {
-    const OwnedResources now = find_owned(reader, owned.instance, owned.by);
-    if (now.all != owned.found.all || (now.all && now != owned.found)) return false;
+  for (const auto& [instance, by, found] : owned) {
+    const OwnedResources now = find_owned(reader, instance, by);
+    if (now.all != found.all || (now.all && now != found)) return false;
   }
   if (!foreground.uids.empty() && was_marked_since(reader, foreground.uids, foreground.as_of))
     return false;

@@ -14,12 +14,13 @@ namespace writ {
 struct ResourceReads {
   std::map<std::string, Position> streams;  ///< Of their last events; 0: none.
   std::map<std::string, Position> types;    ///< The same of types, where objects were listed.
-  /// What the objects that are deleted own.
+  /// What the objects that are deleted or adopted own.
   struct Owned {
     std::string instance;
-    std::vector<std::string> by;  ///< Uids; none: nothing was looked for.
+    std::vector<std::string> by;  ///< Uids.
     OwnedResources found;
-  } owned;
+  };
+  std::vector<Owned> owned;
   /// Owners whose terminating dependents were looked for, and when.
   struct Foreground {
     std::vector<std::string> uids;

@@ -12,10 +12,10 @@
 #include "events/sha256.h"
 #include "projections/resources/lookup.h"
 #include "projections/resources/table.h"
-#include "schema/resources/definition/declaration.h"
 #include "schema/text/quote.h"
 #include "schema/text/utf8.h"
 #include "service/api/requests.h"
+#include "service/resources/registry/manifest_write.h"
 #include "service/resources/write/generated_names.h"
 #include "service/resources/write/index_cost.h"
 #include "service/resources/write/kind.h"
@@ -123,6 +123,7 @@ Command command_of(const RequestContext& context, const std::shared_ptr<Resource
   command.deadline = context.deadline;
   if (body->dry_run) return command;  // the rest is for the log
   command.reason = reason_of(context, *body);
+  command.detail = context.caller.attribution();
   command.request_id = context.request_id;
   command.idempotency_key = context.idempotency_key;
   if (!context.idempotency_key.empty()) command.fingerprint = fingerprint_of(*body->write);
@@ -136,76 +137,12 @@ std::vector<ResourceResult> results_of(PreparedWrite& prepared, const Accepted& 
   return std::move(prepared.results);
 }
 
-/// A definition in its current form in the log. Nothing when it has changed and needs code.
-std::optional<KnownDefinition> renewed_definition(const KnownDefinition& known,
-                                                  const StreamState& latest) {
-  if (latest.position == known.recorded) return known;
-  if (known.retired) {
-    Definition names = read_names(read_stored(latest.payload, "a definition"));
-    names.declaration = read_stored(latest.payload, "a definition");
-    KnownDefinition renewed(std::move(names), latest.position);
-    renewed.retired = true;
-    return renewed;
-  }
-  const JsonValue declaration = read_stored(latest.payload, "the definition of " + known.type.id());
-  if (needs_code(known.declaration) || needs_code(declaration)) return std::nullopt;
-  Definition definition = read_declaration(declaration);
-  definition.published = known.published;
-  definition.source = known.source;
-  return KnownDefinition(std::move(definition), latest.position);
-}
-
 }  // namespace
-
-std::shared_ptr<const Definitions> ResourceService::definitions() const {
-  const std::lock_guard lock(mutex_);
-  return definitions_;
-}
 
 std::int64_t ResourceService::past(bool again) {
   if (again || past_ < 0)
     past_ = pool_.read(std::chrono::steady_clock::now() + kPatience, read_past);
   return past_;
-}
-
-/// Repeats the work when the log turns out to have newer definitions.
-void ResourceService::by_newest_definitions(
-    const RequestContext& context,
-    const std::function<void(const std::shared_ptr<const Definitions>&)>& work) {
-  for (;;) {
-    const std::shared_ptr<const Definitions> known = definitions();
-    try {
-      return work(known);
-    } catch (const DefinitionChanged& e) {
-      renew(known, e.type, context);
-      context.check_deadline();
-    }
-  }
-}
-
-/// Reads what others have changed since `old`, and always the definition of `type`.
-void ResourceService::renew(const std::shared_ptr<const Definitions>& old, const std::string& type,
-                            const RequestContext& context) {
-  const std::lock_guard lock(renewing_);
-  if (definitions() != old) return;  // another request was quicker
-  std::vector<std::string> streams;
-  for (const KnownDefinition& known : old->all()) streams.push_back(known.stream());
-  const std::vector<Latest> latest = events_.read(streams, context.deadline).latest;
-  std::vector<KnownDefinition> all;
-  for (std::size_t i = 0; i < streams.size(); ++i) {
-    const KnownDefinition& known = old->all()[i];
-    if (auto renewed = renewed_definition(known, *latest[i]))
-      all.push_back(*std::move(renewed));
-    else if (known.type.id() != type)
-      all.push_back(known);
-    else
-      throw ResourceError(503, "ServiceUnavailable", "DefinitionChanged",
-                          "the definition of " + type +
-                              " was changed by another process, and a part of it is code; this "
-                              "process must be replaced by that program");
-  }
-  const std::lock_guard set(mutex_);
-  definitions_ = std::make_shared<const Definitions>(std::move(all));
 }
 
 /// At most a second old.
@@ -274,9 +211,18 @@ ResourceService::Written ResourceService::write_all(const RequestContext& contex
   if (limits_->has_any()) write->totals = recent_totals(context);
   std::shared_ptr<const Definitions> used;  // by the operations, after the caller's own
   Written written;
-  by_newest_definitions(context, [&](const std::shared_ptr<const Definitions>& known) {
-    for (ResourceOperation& operation : write->operations)
+  types_.with_newest(context.deadline, [&](const TypeRegistry::Types& known, bool is_refreshed) {
+    write->knows_all_types = is_refreshed || write->continues_deletions;
+    for (ResourceOperation& operation : write->operations) {
+      const bool was_served = !operation.type->retired;
       operation.type = known->find(operation.type->type);
+      // The caller was authorized for a type with rules.
+      if (was_served && operation.type->retired)
+        throw ResourceError(405, "MethodNotAllowed", "TypeRetired",
+                            operation.type->type.id() +
+                                " has just been retired; its objects can be read, and an "
+                                "administrator can delete them");
+    }
     used = known;
     written = this->write(context, write, known, dry_run);
   });
@@ -287,16 +233,25 @@ ResourceService::Written ResourceService::write(
     const RequestContext& context, const std::shared_ptr<const ResourceWrite>& write,
     const std::shared_ptr<const Definitions>& definitions, bool dry_run) {
   WriteBatching batching;
-  bool may_insist = true;
+  const bool is_manifest = check_manifest_access(context, *definitions, write->operations);
+  bool may_insist = !is_manifest;
   for (int tried = 0;; ++tried) {
     const std::chrono::nanoseconds begun = processor_time();
     const auto body = std::make_shared<ResourceCommand>(
         ResourceCommand{write, definitions, prepare_here(context, *write, *definitions, batching),
                         false, dry_run, batching});
     body->insist = may_insist && tried >= kTries && processor_time() - begun < kMostWork;
-    const Outcome outcome = sequencer_.submit(command_of(context, body));
+    Command command = command_of(context, body);
+    std::optional<ManifestWrite> manifest;
+    if (is_manifest && !body->prepared.refusal) {
+      manifest.emplace(types_, events_, context, write->operations.front(),
+                       body->prepared.reads.streams);
+      body->declared = manifest->plan(body->prepared.results.front().text, dry_run);
+    }
+    const Outcome outcome = sequencer_.submit(std::move(command));
     if (const auto* accepted = std::get_if<Accepted>(&outcome)) {
       if (dry_run) return {std::move(body->prepared.results), false};
+      if (manifest) manifest->finish();
       if (accepted->replayed) return {read_again(context, *write, accepted->position), false};
       if (body->prepared.unfinished && !write->continues_deletions) {
         const std::lock_guard lock(mutex_);
@@ -353,13 +308,6 @@ std::vector<ResourceResult> ResourceService::read_again(const RequestContext& co
     results.push_back(std::move(result));
   }
   return results;
-}
-
-ResourceResult ResourceService::get(const RequestContext& context, const ResourceName& name) {
-  const std::string stream = resource_stream(context.caller.instance, name);
-  const Latest latest = events_.read({stream}, context.deadline).latest.front();
-  if (!latest || latest->payload == kNoObject) throw ResourceError::not_found(name);
-  return {name, "", latest->payload, latest->position, false, {}};
 }
 
 }  // namespace writ

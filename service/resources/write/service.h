@@ -13,6 +13,7 @@
 #include "events/log/cache/state_reader.h"
 #include "events/log/write/sequencer.h"
 #include "service/resources/operation.h"
+#include "service/resources/registry/type_registry.h"
 #include "service/resources/write/capacity.h"
 #include "service/resources/write/prepare.h"
 #include "service/rpc/context.h"
@@ -42,27 +43,31 @@ struct ResourceQuery {
   std::string chosen_by = "";  ///< Selectors in canonical form. The cursor is for these alone.
   /// As the client wrote them: earlier releases bound their cursors to that.
   std::string chosen_by_verbatim = "";
+  /// `at` is from resourceVersionMatch=Exact, which Kubernetes' clients send only for the first
+  /// page.
+  bool is_exact = false;
 };
 
 /// Typed documents on the log. Its methods throw ResourceError for a refused request, and what the
-/// sequencer and the pool throw. They do not check the caller's rights. Safe to call from any
-/// thread.
+/// sequencer and the pool throw. They check the caller's rights only for definitions. Safe to call
+/// from any thread.
 ///
 /// When another process has changed the definition of a type, this one reads it from the log with
-/// the next write, or list by an index. It refuses both if the definition needs functions in code.
+/// the next request. It refuses writes and index queries if the definition needs functions in code.
 class ResourceService {
  public:
   /// `pool` is for look-ups and lists. All must outlive this.
   ResourceService(Sequencer& sequencer, StateReader& events, ConnectionPool& pool,
-                  Definitions definitions, ResourceLimits limits = {})
+                  std::string conninfo, Definitions definitions, ResourceLimits limits = {})
       : sequencer_(sequencer),
         events_(events),
         pool_(pool),
         limits_(std::make_shared<const ResourceLimits>(std::move(limits))),
-        definitions_(std::make_shared<const Definitions>(std::move(definitions))) {}
+        types_(events, pool, std::move(conninfo), std::move(definitions)) {}
 
   /// The current types. Operations may use types from any earlier result; all of them stay valid.
-  std::shared_ptr<const Definitions> definitions() const;
+  std::shared_ptr<const Definitions> definitions() const { return types_.current(); }
+  TypeRegistry& types() { return types_; }
 
   const ResourceLimits& limits() const { return *limits_; }
 
@@ -104,11 +109,10 @@ class ResourceService {
                         const std::string& at);
 
  private:
-  void by_newest_definitions(
-      const RequestContext& context,
-      const std::function<void(const std::shared_ptr<const Definitions>&)>& work);
-  void renew(const std::shared_ptr<const Definitions>& old, const std::string& type,
-             const RequestContext& context);
+  /// Reads an object's stream, if one is given, with the types that are current at that moment.
+  std::pair<TypeRegistry::Types, Latest> read_with_type(const RequestContext& context,
+                                                        const ResourceType& type,
+                                                        const std::string& stream);
   std::shared_ptr<const RecentTotals> recent_totals(const RequestContext& context);
   PreparedWrite prepare_here(const RequestContext& context, const ResourceWrite& write,
                              const Definitions& definitions, WriteBatching& batching);
@@ -126,9 +130,8 @@ class ResourceService {
   ConnectionPool& pool_;
   const std::shared_ptr<const ResourceLimits> limits_;
   std::atomic<std::int64_t> past_ = -1;  // not read yet
-  std::mutex renewing_;
-  mutable std::mutex mutex_;  // taken last
-  std::shared_ptr<const Definitions> definitions_;
+  TypeRegistry types_;
+  std::mutex mutex_;  // guards the rest
   std::function<void()> unfinished_ = [] {};
   std::shared_ptr<const RecentTotals> totals_;
 };

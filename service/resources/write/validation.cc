@@ -1,5 +1,6 @@
 #include "service/resources/write/validation.h"
 
+#include "service/resources/built_in_types.h"
 #include "service/resources/conditions.h"
 
 namespace writ {
@@ -19,6 +20,7 @@ void apply_schema(const ResourceOperation& operation, JsonValue& object, const J
   note_unknown(operation, outcome.unknown, unknown);
   if (!outcome.faults.empty())
     throw ResourceError::invalid(operation.about(), std::move(outcome.faults));
+  complete_built_in(operation, object);
   check_conditions(operation, before, object);
   sort_lists(operation.type->sorted, &object);
 }

@@ -181,7 +181,7 @@ BOOST_AUTO_TEST_SUITE_END()
 
 BOOST_FIXTURE_TEST_SUITE(a_new_owner, Family)
 
-BOOST_AUTO_TEST_CASE(must_be_there_and_stay) {
+BOOST_AUTO_TEST_CASE(must_be_there_and_can_be_removed) {
   make({create("Task", "t", ""), create("Note", "n", "")});
   remove(kTask);
   const std::string other = "00000000-0000-4000-8000-000000000000";
@@ -203,8 +203,9 @@ BOOST_AUTO_TEST_CASE(must_be_there_and_stay) {
   BOOST_TEST(left() == 1u);
   make({create("Note", "c", owned_by("Note", "n"))});
   const std::string free = R"({"metadata":{"ownerReferences":null}})";
-  BOOST_TEST(error_text(client.call("PATCH", note_path("a", "c"), free))
-                 .starts_with("422 Invalid FieldValueInvalid metadata.ownerReferences"));
+  BOOST_TEST(client.call("PATCH", note_path("a", "c"), free).status == 200);
+  BOOST_TEST(client.get(note_path("a", "c")).json().at("metadata").find("ownerReferences") ==
+             nullptr);
 }
 
 // Whichever request is first, no child is left without its owner.

@@ -84,9 +84,9 @@ BOOST_AUTO_TEST_CASE(tells_of_objects_that_a_selector_begins_or_ends_to_choose) 
   write("PATCH", n1, R"({"metadata":{"labels":null},"spec":{"topic":"four"}})");
   write("DELETE", n1, "");
   BOOST_TEST(told(watch(a + "labelSelector=l&", begin)) ==
-             "ADDED a/n1=two, MODIFIED a/n1=three, DELETED a/n1=four");
+             "ADDED a/n1=two, MODIFIED a/n1=three, DELETED a/n1=three");
   BOOST_TEST(told(watch(a + "labelSelector=%21l&", begin)) ==
-             "ADDED a/n1=one, DELETED a/n1=two, ADDED a/n1=four, DELETED a/n1=four");
+             "ADDED a/n1=one, DELETED a/n1=one, ADDED a/n1=four, DELETED a/n1=four");
 }
 
 BOOST_AUTO_TEST_CASE(ends_before_a_change_that_was_erased) {

@@ -49,7 +49,7 @@ ResourceProcess::ResourceProcess(const TestDatabase& database, std::vector<Defin
       pool(conninfo, 8, prepare_state_query),
       events(state, pool, nullptr),
       sequencer(options_of(conninfo, state), kinds),
-      service(sequencer, events, pool,
+      service(sequencer, events, pool, conninfo,
               record_definitions(sequencer, events, conninfo, std::move(definitions), apply),
               std::move(limits)) {}
 
