@@ -4,7 +4,7 @@ writ_library(writ_postgres ${sources})
 target_link_libraries(writ_postgres PUBLIC writ_events)
 
 # The client commands.
-file(GLOB sources CONFIGURE_DEPENDS terminal/*.cc client/*.cc client/access/*.cc client/commands/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS terminal/*.cc client/*.cc client/access/*.cc client/commands/*.cc client/guards/*.cc)
 writ_library(writ_client ${sources})
 target_link_libraries(writ_client
   PUBLIC writ_service

@@ -35,7 +35,7 @@ ROOMS = {
         "access/api runs admin monitoring console openapi",
         "app",
     ],
-    "tools": ["terminal postgres", "client", "client/access client/commands", "operate", "serve", ".", "bench"],
+    "tools": ["terminal postgres", "client", "client/access client/commands", "client/guards", "operate", "serve", ".", "bench"],
 }
 # Includes and names of libraries that only some folders may use.
 CONFINED = [

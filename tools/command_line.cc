@@ -6,6 +6,7 @@
 #include "tools/client/access/login.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/commands/completion.h"
+#include "tools/client/guards/commands.h"
 #include "tools/client/options.h"
 #include "tools/operate/accept_log.h"
 #include "tools/operate/backup.h"
@@ -32,33 +33,21 @@ namespace {
 
 /// The commands with their own options: one line each, in the order of --help.
 constexpr void (*kCommands[])(CommandSet&) = {
-    add_accept_log_command,
-    add_check_command,
-    client::add_get,
-    client::add_scopes,
-    client::add_set,
-    client::add_edit,
-    client::add_log,
-    client::add_blame,
-    client::add_diff,
-    client::add_undo,
-    client::add_revert,
-    client::add_watch,
-    client::add_apply,
-    client::add_checkpoint,
-    client::add_proof,
-    client::add_login,
-    client::add_grants,
-    add_token_command,
-    add_confirm_access_command,
-    add_rebuild_command,
-    add_verify_command,
-    add_export_command,
-    add_verify_export_command,
-    add_verify_proof_command,
-    add_erase_command,
-    add_backup_command,
-    add_restore_command,
+    add_accept_log_command,   add_check_command,
+    client::add_get,          client::add_scopes,
+    client::add_set,          client::add_edit,
+    client::add_sync,         client::add_locks,
+    client::add_exception,    client::add_log,
+    client::add_blame,        client::add_diff,
+    client::add_undo,         client::add_revert,
+    client::add_watch,        client::add_apply,
+    client::add_checkpoint,   client::add_proof,
+    client::add_login,        client::add_grants,
+    add_token_command,        add_confirm_access_command,
+    add_rebuild_command,      add_verify_command,
+    add_export_command,       add_verify_export_command,
+    add_verify_proof_command, add_erase_command,
+    add_backup_command,       add_restore_command,
     add_delete_data_command,
 };
 
@@ -78,6 +67,7 @@ constexpr char kExamples[] = R"(Examples:
   writ set -d production task_resource.max.gpu=8 -m "bigger models"
   writ edit -d production -f production.yaml  set the whole scope, e.g. from git
   writ get -d production -p analytics         settings in effect, and where each comes from
+  writ lock -d production task_resource.max.gpu   projects may only lower it
   writ scopes                                 which scopes have settings, and what each says itself
   writ log --path task_resource.max           who changed it, when and why
   source <(writ completion bash)              complete commands, options and settings with Tab
@@ -98,7 +88,7 @@ Exit codes:
   7  no server answers, or it cannot serve now
   8  the log, an export or a proof is wrong
   9  `apply --check`: a ceiling gives the run less than it asks for;
-     `edit --check`: the file would change something)";
+     `edit --check`, `plan`: the files would change something)";
 
 Answer refuse(const std::string& why) { return {kUsageError, "writ: " + why + "\n"}; }
 

@@ -12,11 +12,13 @@
 
 #include "google/rpc/error_details.pb.h"
 #include "schema/json/protojson.h"
+#include "schema/settings/scope.h"
 #include "schema/text/base64.h"
 #include "schema/text/quote.h"
 #include "schema/text/utf8.h"
 #include "service/rpc/frame.h"
 #include "tools/terminal/printable.h"
+#include "writ/guard/v1/guard.pb.h"
 
 namespace writ::client {
 namespace {
@@ -144,6 +146,11 @@ void read_detail(const pb::Struct& detail, Refusal* refusal) {
   if (settings::v1::VersionConflict conflict;
       type->string_value() == conflict.GetTypeName() && conflict.ParseFromString(*bytes))
     refusal->conflict = conflict;
+  if (guard::v1::RefusedChange change;
+      type->string_value() == change.GetTypeName() && change.ParseFromString(*bytes)) {
+    refusal->scope = scope_key(change.key()).storage_key();
+    refusal->path = change.path();
+  }
 }
 
 std::optional<Refusal> read_error(const pb::Struct& error) {

@@ -27,6 +27,8 @@ struct Refusal {
   std::vector<std::string> violations;  ///< All that is wrong, the message among it.
   std::optional<settings::v1::VersionConflict> conflict;  ///< The change that won.
   bool lacks_reason = false;                              ///< There is none, or no good one.
+  /// The storage key and the setting that a change set was refused for, if it names them.
+  std::string scope = {}, path = {};
 };
 
 /// The server refused. The text is the refusal's message.
