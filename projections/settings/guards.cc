@@ -58,6 +58,27 @@ PolicyFamily guard_family() {
 
 PolicyFamily protected_family() { return {kProtectedStream, {kProtectedIndexed}, {}}; }
 
+guard::v1::ProtectedScopes protected_scopes(Reader& reader) {
+  const Latest latest = reader.latest({kProtectedStream});
+  return latest ? parse_policy<guard::v1::ProtectedScopes>(latest->payload)
+                : guard::v1::ProtectedScopes();
+}
+
+bool scopes_overlap(const ScopeKey& one, const ScopeKey& other) {
+  const auto agree = [](const std::string& a, const std::string& b) {
+    return a.empty() || b.empty() || a == b;
+  };
+  return agree(one.domain, other.domain) && agree(one.project, other.project);
+}
+
+std::map<std::string, std::uint32_t> protections_reached(Reader& reader, const ScopeKey& key) {
+  std::map<std::string, std::uint32_t> reached;
+  const guard::v1::ProtectedScopes index = protected_scopes(reader);
+  for (const auto& [name, approvals] : index.approvals())
+    if (scopes_overlap(key, parse_storage_key(name))) reached[name] = approvals;
+  return reached;
+}
+
 std::vector<GuardRow> list_guards(Connection& connection, const ScopeKey& scope,
                                   const std::string& after, std::size_t limit) {
   const KeyRange range = scopes_from(scope);

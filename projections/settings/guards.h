@@ -1,7 +1,7 @@
 #pragma once
 
 #include <cstdint>
-#include <optional>
+#include <map>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +9,7 @@
 #include "projections/policies/table.h"
 #include "projections/settings/scope_list.h"
 #include "schema/settings/scope.h"
+#include "writ/guard/v1/guard.pb.h"
 
 namespace writ {
 
@@ -34,6 +35,14 @@ std::string proposal_prefix(const ScopeKey& key);
 
 PolicyFamily guard_family();
 PolicyFamily protected_family();
+
+guard::v1::ProtectedScopes protected_scopes(Reader& reader);
+
+/// Whether one scope is the other, or above or below it.
+bool scopes_overlap(const ScopeKey& one, const ScopeKey& other);
+
+/// By storage key: the protected scopes that overlap `key`, with their approvals.
+std::map<std::string, std::uint32_t> protections_reached(Reader& reader, const ScopeKey& key);
 
 struct GuardRow {
   ScopeKey key;

@@ -8,6 +8,7 @@
 #include "projections/settings/guards.h"
 #include "service/admin/shared_config.h"
 #include "service/guards/expiry.h"
+#include "service/guards/proposal_decision.h"
 #include "service/resources/types.h"
 #include "service/resources/write/kind.h"
 #include "service/settings/write_decision.h"
@@ -40,11 +41,13 @@ const std::vector<StreamKind>& stream_kinds() {
       resource_kind(compiled_types()),
       definition_kind(),
       log_kind(),
-      erasure_kind(),
       config_kind(),
+      following_proposals(erasure_kind()),
+      proposal_kind(),
       access_kind(),
       expiry_kind(),
-      policy_streams({principal_family(), restore_family(), guard_family(), protected_family()}),
+      policy_streams({principal_family(), restore_family(), guard_family(), protected_family(),
+                      proposal_family()}),
   };
   return kinds;
 }

@@ -75,8 +75,8 @@ void register_parts(Router& router, Parts& parts, const Front& front) {
   register_resources(
       router, {parts.resources, parts.newest.pool, parts.follower, parts.type_feed,
                [&](const HttpRequest& request) { return parts.authenticator.identify(request); }});
-  register_guard_service(
-      router, {parts.sequencer, *parts.newest.settings, parts.newest.pool, parts.audit_pool});
+  register_guard_service(router, {parts.sequencer, *parts.newest.settings, parts.newest.pool,
+                                  parts.audit_pool, parts.file_recorder});
   register_audit_service(router, parts.audit);
   register_apply_service(router, parts.apply);
   register_admin_service(router, parts.admin);

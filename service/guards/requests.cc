@@ -81,6 +81,13 @@ void require_role_on(const Caller& caller, Role role, const ScopeKey& key) {
                        key);
 }
 
+void refuse_ignored(const RequestContext& context) {
+  if (context.notes != nullptr && !context.notes->warnings.empty())
+    throw ConnectError(Code::kInvalidArgument,
+                       "a change applies whole or not at all, but this would be ignored: " +
+                           context.notes->warnings);
+}
+
 void require_reason(const RequestContext& context) {
   RequestContext strict = context;
   strict.reason_required = true;
@@ -115,11 +122,8 @@ ScopeChanges checked_changes(const RequestContext& context,
           settings_to_store(context, sent.grant().values(), field + ".grant.values");
     needs_reason = needs_reason || sent.has_grant();
   }
-  // A misspelled `dryRun` or `lock` must not apply something else.
   for (const std::string& field : unknown_fields(request)) context.warn_ignored(field);
-  if (context.notes != nullptr && !context.notes->warnings.empty())
-    refuse({{"changes", "a change set applies whole or not at all, but this would be ignored: " +
-                            context.notes->warnings}});
+  refuse_ignored(context);
   if (needs_reason && !request.dry_run()) require_reason(context);
   return changes;
 }

@@ -14,6 +14,10 @@ ScopeChanges checked_changes(const RequestContext& context,
 /// The command for checked changes.
 ChangeSet to_change_set(ScopeChanges changes);
 
+/// Throws invalid_argument if a part of the request was ignored: a misspelled `dryRun` or `lock`
+/// must not apply something else.
+void refuse_ignored(const RequestContext& context);
+
 /// Throws permission_denied.
 void require_role_on(const Caller& caller, Role role, const ScopeKey& key);
 

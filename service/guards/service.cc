@@ -1,5 +1,6 @@
 #include "service/guards/service.h"
 
+#include <algorithm>
 #include <map>
 
 #include "projections/settings/guards.h"
@@ -9,6 +10,7 @@
 #include "service/audit/changes.h"
 #include "service/audit/point.h"
 #include "service/guards/effects.h"
+#include "service/guards/proposals.h"
 #include "service/guards/queries.h"
 #include "service/guards/requests.h"
 #include "service/settings/protection.h"
@@ -64,11 +66,19 @@ gv::ApplyChangesResponse apply_set(const GuardSources& sources, const RequestCon
     set.base = checked_position(request.base_position(),
                                 sources.tables.read(context.deadline, read_head).position,
                                 "base_position");
-  for (const gv::ScopeChange& change : changes)
-    if (request.propose() || change.approvals() > 0)
-      throw ConnectError(Code::kUnimplemented, "this server has no approvals");
+  if (request.propose() ||
+      std::ranges::any_of(changes, [](const auto& one) { return one.approvals() > 0; }))
+    set.file_tokens = sources.token_file.unrecorded();
   if (request.dry_run()) return preview_set(sources, context, request, std::move(set));
   std::string fingerprint = command_fingerprint("ApplyChanges", {}, {}, stable_bytes(request));
+  if (request.propose()) {
+    gv::ProposalContent content;
+    *content.mutable_changes() = changes;
+    gv::ApplyChangesResponse response;
+    response.set_proposal(open_proposal(sources.sequencer, context, std::move(content),
+                                        std::move(set), std::move(fingerprint)));
+    return response;
+  }
   return written_by(
       submit_changes(sources.sequencer, context, std::move(set), std::move(fingerprint)));
 }
@@ -89,6 +99,10 @@ void register_guard_service(Router& router, const GuardSources& sources) {
   serve("GuardService", "ApplyChanges", apply_set);
   serve("GuardService", "Resolve", resolve_scopes);
   serve("GuardService", "ListGuards", list_visible_guards);
+  serve("ProposalService", "ListProposals", list_proposals);
+  serve("ProposalService", "GetProposal", get_proposal);
+  serve("ProposalService", "ApproveProposal", approve_proposal);
+  serve("ProposalService", "RejectProposal", reject_proposal);
 }
 
 }  // namespace writ

@@ -3,6 +3,7 @@
 #include "events/database/connection_pool.h"
 #include "events/log/write/sequencer.h"
 #include "projections/settings/reader.h"
+#include "service/access/file_recorder.h"
 
 namespace writ {
 
@@ -12,6 +13,7 @@ struct GuardSources {
   SettingsReader& reader;
   ConnectionPool& tables;
   ConnectionPool& past;
+  const TokenFileRecorder& token_file;
 };
 
 }  // namespace writ

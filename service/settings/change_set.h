@@ -11,6 +11,7 @@
 #include "projections/settings/chain_cache.h"
 #include "schema/settings/scope.h"
 #include "service/rpc/caller.h"
+#include "writ/identity/v1/access.pb.h"
 
 namespace writ {
 
@@ -48,6 +49,8 @@ struct ChangeSet {
   Caller caller = {};
   std::string reason = {};
   const WriteHooks* hooks = nullptr;
+  /// Entries of the token file that the log lacks, where the set needs to know who may approve.
+  std::vector<identity::v1::Principal> file_tokens = {};
   /// Saves parsing the same guards and ancestors for every command. Optional.
   std::shared_ptr<ParsedRows> parsed = {};
 };

@@ -6,16 +6,35 @@
 #include "schema/json/protojson.h"
 #include "schema/settings/guard_diff.h"
 #include "schema/settings/leaf_diff.h"
+#include "service/access/kind.h"
+#include "service/access/rights.h"
+#include "service/identity/principal.h"
 
 namespace writ {
 namespace {
 
 constexpr int kMaxProtectedScopes = 1000;
 
-guard::v1::ProtectedScopes protected_scopes(Reader& reader) {
-  const Latest latest = reader.latest({kProtectedStream});
-  return latest ? parse_policy<guard::v1::ProtectedScopes>(latest->payload)
-                : guard::v1::ProtectedScopes();
+/// The caller does not count, or they could never change the scope again.
+void require_approvers(const ChangeSet& set, const ScopeKey& key, std::uint32_t approvals,
+                       Reader& reader) {
+  require_signed_in(set.caller);
+  record_file_tokens(reader, set.file_tokens);
+  std::vector<Caller> people = {set.caller};
+  for (const Caller& one : holders(reader, Role::kEditor, key)) {
+    if (one.principal.starts_with(kGroupPrincipal)) return;  // whose members only the issuer knows
+    if (one.is_person &&
+        std::ranges::none_of(people, [&](const Caller& known) { return same_person(known, one); }))
+      people.push_back(one);
+    if (people.size() > approvals) return;
+  }
+  throw refused_change(Code::kFailedPrecondition,
+                       "too few people could approve changes to " + scope_phrase(key) +
+                           ": it needs " + std::to_string(approvals) +
+                           " besides you with the role editor or admin, and has " +
+                           std::to_string(people.size() - 1) +
+                           "; grant it to people or a group, or use `writ token create --person`",
+                       key);
 }
 
 /// Revocations never wait.
@@ -81,7 +100,7 @@ void require_admin(const Caller& caller, const std::string& storage_key, const s
 
 }  // namespace
 
-void plan_protection(PlannedState& state, ChangePlan* plan) {
+void plan_protection(const ChangeSet& set, PlannedState& state, ChangePlan* plan) {
   bool reaches_down = false, changes_protection = false;
   for (const auto& [name, changed] : state.changes()) {
     if (!is_reviewable(changed)) continue;
@@ -89,8 +108,12 @@ void plan_protection(PlannedState& state, ChangePlan* plan) {
       if (const auto stored = state.guard_before(level); stored && stored->guard.approvals() > 0)
         plan->protections[level.storage_key()] = stored->guard.approvals();
     reaches_down = reaches_down || changed.key.scope() != Scope::kProject;
-    for (const audit::v1::LeafChange& leaf : changed.guard_leaves)
-      changes_protection = changes_protection || leaf.aspect() == kProtectionAspect;
+    if (!changed.after.guard) continue;
+    const auto before = state.guard_before(changed.key);
+    const std::uint32_t old = before ? before->guard.approvals() : 0,
+                        approvals = changed.after.guard->guard.approvals();
+    if (approvals > old) require_approvers(set, changed.key, approvals, state.reader());
+    changes_protection = changes_protection || approvals != old;
   }
   if (!reaches_down && !changes_protection) return;
   guard::v1::ProtectedScopes index = protected_scopes(state.reader());
@@ -103,17 +126,11 @@ void plan_protection(PlannedState& state, ChangePlan* plan) {
   if (changes_protection) index_protection(std::move(index), state, plan);
 }
 
-std::map<std::string, std::uint32_t> protections_reached(Reader& reader, const ScopeKey& key) {
-  const auto is_under = [](const ScopeKey& one, const ScopeKey& above) {
-    return std::ranges::count(one.levels(), above) > 0;
-  };
-  std::map<std::string, std::uint32_t> reached;
-  const guard::v1::ProtectedScopes index = protected_scopes(reader);
-  for (const auto& [name, approvals] : index.approvals())
-    if (const ScopeKey other = parse_storage_key(name);
-        is_under(key, other) || is_under(other, key))
-      reached[name] = approvals;
-  return reached;
+void require_signed_in(const Caller& caller) {
+  if (caller.principal.empty())
+    throw ConnectError(Code::kFailedPrecondition,
+                       "approvals need two people, and this server runs without authentication; "
+                       "start with `writ token create --person`");
 }
 
 std::uint32_t approvals_needed(const ChangePlan& plan) {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <cstdint>
-#include <map>
 #include <string>
 
 #include "service/settings/planned_state.h"
@@ -10,10 +9,10 @@ namespace writ {
 
 /// Adds the protections that cover the planned changes, judged by the state before them, and the
 /// event that keeps the list of protected scopes current.
-void plan_protection(PlannedState& state, ChangePlan* plan);
+void plan_protection(const ChangeSet& set, PlannedState& state, ChangePlan* plan);
 
-/// By storage key: the protected scopes at, above or below `key`, with their approvals.
-std::map<std::string, std::uint32_t> protections_reached(Reader& reader, const ScopeKey& key);
+/// Throws failed_precondition on a server without authentication, where nobody can approve.
+void require_signed_in(const Caller& caller);
 
 /// The approvals that the strictest of the plan's protections demands; 0 without any.
 std::uint32_t approvals_needed(const ChangePlan& plan);

@@ -76,7 +76,7 @@ class ChangePlanner {
     for (const SettingsCommand& command : set_.records) plan_record(command);
     for (const guard::v1::ScopeChange& change : set_.guards) plan_guard(change);
     for (auto& [name, changed] : state_.changes()) check_scope(changed);
-    plan_protection(state_, &plan_);
+    plan_protection(set_, state_, &plan_);
     if (set_.dry_run) describe();
     return std::move(plan_);
   }

@@ -55,7 +55,7 @@ class Deployment(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.tokens = dict(self.secrets)
         self.file = shutil.copy(self.token_file, self.folder)
-        self.server = self.enterContext(self.host.beside("--token-file", self.file, "--data-dir", self.folder / "data"))
+        self.server = self.enterContext(self.host.beside("--token-file", self.file, "--signing-key", self.folder / "key"))
 
     def second_server(self, *arguments):
         return self.enterContext(WritServer(self.program, self.server.conninfo(), ["--token-file", self.file, *arguments]))

@@ -30,9 +30,14 @@ gv::ApplyChangesRequest new_change_set(const ClientOptions& options) {
   return request;
 }
 
+void SetPreview::add(const ScopeDiffs& effects) {
+  constexpr std::uint64_t kMaxListedEffects = 100;
+  for (const gv::ScopeDiff& effect : effects)
+    if (++affected <= kMaxListedEffects) *response.add_effects() = effect;
+}
+
 SetPreview preview_change_set(Api& api, gv::ApplyChangesRequest request, Output output,
                               std::uint64_t position) {
-  constexpr int kMaxListedEffects = 100;
   request.set_dry_run(true);
   SetPreview preview;
   do {
@@ -44,8 +49,7 @@ SetPreview preview_change_set(Api& api, gv::ApplyChangesRequest request, Output 
       preview.response.clear_effects();
     }
     if (output != Output::kTable) print_message(page, output, is_first);
-    for (const gv::ScopeDiff& effect : page.effects())
-      if (++preview.affected <= kMaxListedEffects) *preview.response.add_effects() = effect;
+    preview.add(page.effects());
     request.set_cursor(page.next_cursor());
   } while (!request.cursor().empty());
   return preview;

@@ -19,6 +19,8 @@ guard::v1::ApplyChangesRequest new_change_set(const ClientOptions& options);
 struct SetPreview {
   guard::v1::ApplyChangesResponse response;  ///< With the first effects only.
   std::uint64_t affected = 0;                ///< Scopes whose effective values change.
+
+  void add(const ScopeDiffs& effects);
 };
 
 /// Reads all pages of a dry run. For JSON and YAML, it prints each, the first with `position`.

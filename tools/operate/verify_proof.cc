@@ -9,7 +9,7 @@
 #include "events/proof/event_proof.h"
 #include "events/proof/note.h"
 #include "projections/resources/table.h"
-#include "projections/settings/guards.h"
+#include "projections/settings/proposals.h"
 #include "projections/settings/table.h"
 #include "schema/json/protojson.h"
 #include "schema/resources/object_diff.h"
@@ -54,6 +54,7 @@ std::optional<ProvenChanges> difference(const StreamName& stream, const std::str
   if (stream.value.starts_with(kGuardStreamPrefix))
     return diff_guards(parse_policy<guard::v1::Guard>(before),
                        parse_policy<guard::v1::Guard>(after));
+  if (stream.value.starts_with(kProposalStreamPrefix)) return proposed_leaves(after);
   flyteidl2::settings::Settings settings[2];
   if (!stream.value.starts_with(kSettingsStreamPrefix) ||
       read_json(before, &settings[0], JsonMode::kStored).error ||
@@ -76,6 +77,7 @@ void print_content(const Envelope& event, const EventProof& proof) {
     std::cout << client::printable(payload) << "\n";
     return;
   }
+  if (event.stream.value.starts_with(kProposalStreamPrefix)) return client::print_changes(*changes);
   if (!proof.before && event.version.value > 1)
     std::cout << "all that was set after this change:\n";
   if (changes->empty()) std::cout << "(changed nothing)\n";
@@ -123,7 +125,8 @@ int verify_proof(const VerifyProofOptions& options) {
     client::print_field("type", event.type);
     client::print_field("actor", event.actor);
     client::print_field("reason", event.reason);
-    for (const char* name : {kProposalDetail, kProposerDetail, kApproversDetail, kEmergencyDetail})
+    for (const char* name : {kProposalDetail, kProposerDetail, kApproversDetail, kEmergencyDetail,
+                             "principal", "credential"})
       if (event.detail.contains(name)) client::print_field(name, event.detail.at(name));
     if (proof.content) print_content(event, proof);
     std::cout << "verified: event " << event.position.value << " is in the log "
