@@ -44,10 +44,13 @@ gv::ResolvedScope resolve_one(const GuardSources& sources, const RequestContext&
   };
   if (is_now) {
     const auto chain = sources.reader.chain(key, context.deadline).chain;
-    const std::vector<ChainLevel> levels = levels_of(chain->scopes);
-    fill(levels, effective_values(levels, chain->resolution));
+    std::vector<ChainLevel> levels = levels_of(chain->scopes);
+    if (query.inherited()) levels.back() = {};
+    fill(levels, effective_values(levels, query.inherited() ? resolve(levels, wall_clock())
+                                                            : chain->resolution));
     return scope;
   }
+  if (query.inherited()) refuse({{"inherited", "invalid inherited: not for an earlier point"}});
   try {
     const ChainAt then = sources.past.read(context.deadline, [&](Connection& connection) {
       return chain_at(connection, context.caller, key, query.at(), "at");

@@ -146,6 +146,15 @@ class Approvals(Deployment):
         self.writ("rebuild policies")
         self.writ("verify")
 
+    def test_erasing_a_path_reaches_exceptions_and_proposals(self):
+        self.writ("set -d production labels.key=public")
+        self.writ("lock -d production labels.key")
+        self.writ(f"exception grant {RECSYS} labels.key=hunter2 --for 1h -m x")
+        self.writ("approve " + self.propose(f"exception revoke {RECSYS} labels.key"))
+        self.propose(f"exception grant {RECSYS} labels.key=hunter2 --for 1h")
+        self.writ(f"erase {RECSYS} --path labels.key -m leak")
+        self.assertNotIn("hunter2", self.writ("export"))
+
     def test_a_proposal_expires(self):
         number = self.propose(f"set {RECSYS} {GPU}=4")
         # Events are never older than the head, so this moves the clock of the next decision.

@@ -27,6 +27,7 @@ CALLERS = {
     "engineer": "--role editor --scope production/recsys --person",
     "owner": "--role admin --scope production/recsys --person",
     "viewer": "--role viewer --scope *",
+    "auditor": "--role auditor --scope *",
     "robot": "--role admin --scope *",
 }
 
@@ -55,7 +56,13 @@ class Deployment(unittest.TestCase):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         self.tokens = dict(self.secrets)
         self.file = shutil.copy(self.token_file, self.folder)
-        self.server = self.enterContext(self.host.beside("--token-file", self.file, "--signing-key", self.folder / "key"))
+        signing_key = self.folder / "key"
+        subprocess.run(["openssl", "genpkey", "-algorithm", "ed25519", "-out", signing_key], check=True)
+        arguments = ["--token-file", self.file, "--signing-key", signing_key, *self.more_arguments()]
+        self.server = self.enterContext(self.host.beside(*arguments))
+
+    def more_arguments(self):
+        return []
 
     def second_server(self, *arguments):
         return self.enterContext(WritServer(self.program, self.server.conninfo(), ["--token-file", self.file, *arguments]))
