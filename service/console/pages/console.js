@@ -8,10 +8,12 @@ import {changes} from './changes.js';
 import {compare} from './compare.js';
 import {h} from './dom.js';
 import {drafted, forgetDrafts, useDraftsOf} from './drafts.js';
+import {useRolesOf} from './guard_dialog.js';
 import {log} from './log.js';
 import {leaveNotice, notice} from './notice.js';
 import {overview} from './overview.js';
 import {useReader} from './parts.js';
+import {proposals} from './proposals.js';
 import {resources} from './resources.js';
 import {schema} from './schema.js';
 import {scope} from './scope.js';
@@ -21,7 +23,7 @@ import {texts, language} from './texts.js';
 import {absolute, inUtc, moment, pointOf, showUtc} from './time.js';
 import {warningBanner} from './warnings.js';
 
-const SCREENS = {access, scope, setting, changes, change, compare, resources, log};
+const SCREENS = {access, scope, setting, changes, change, compare, proposals, resources, log};
 const RETRY_MS = 3000;
 
 const main = h('main', {id: 'main', tabindex: -1});
@@ -51,7 +53,7 @@ function showNavigation(name) {
   const link = (path, text) =>
     h('a', {href: to(path), 'aria-current': (path || undefined) === name ? 'page' : null}, text);
   nav.replaceChildren(link('', texts.overview), link('changes', texts.changes), link('compare', texts.compare),
-      link('resources', texts.resources), link('access', texts.access.title), link('log', texts.log));
+      link('proposals', texts.guard.title), link('resources', texts.resources), link('access', texts.access.title), link('log', texts.log));
 }
 
 function travelForm() {
@@ -165,6 +167,7 @@ async function show(moved = false) {
     me = known;
     useDraftsOf(me.name);
     useReader(me);
+    useRolesOf(me);
     showPerson(me);
     const context = {signal, params, at: at && pointOf(at), schema: settings, me};
     const screen = name === undefined ? overview : Object.hasOwn(SCREENS, name) ? SCREENS[name] : nothingHere;
