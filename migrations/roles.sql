@@ -56,6 +56,6 @@ BEGIN
     GRANT SELECT, INSERT, UPDATE, DELETE ON projections, builds, settings, policies, changed_paths TO %1$I;
     GRANT SELECT, INSERT, UPDATE, DELETE ON resources, resource_types, resource_index, resource_control TO %1$I;
     GRANT SELECT, INSERT, UPDATE, DELETE ON expiring_objects TO %1$I;
-    GRANT SELECT, INSERT, UPDATE ON reindexed_types TO %1$I;
+    GRANT SELECT, INSERT, UPDATE ON reindexed_types, consumers TO %1$I;
   $grants$, serving);
 END $$;
