@@ -16,11 +16,11 @@ LAYERS = ["schema", "migrations", "events", "projections", "service", "tools"]
 # folder itself.
 ROOMS = {
     "schema": [
-        "text", "json", "documents formats", "settings cel", "runs",
+        "text", "json", "documents formats", "settings cel", "runs flyte",
         "resources", "resources/validation resources/rules resources/query", "resources/definition",
     ],
     "events": [".", "database", "proof", "log", "log/cache log/read", "log/integrity", "log/write"],
-    "projections": ["access policies", "settings resources", "changes", "replay"],
+    "projections": ["access policies", "settings resources", "changes consumer", "replay flyte"],
     "service": [
         "http/admission http/tls", "http/message", "http/net", "http/http1 http/http2", "http",
         "rpc",
@@ -33,6 +33,7 @@ ROOMS = {
         "audit",
         "guards",
         "access/api runs admin monitoring console openapi",
+        "flyte webhooks",
         "app",
     ],
     "tools": ["terminal postgres", "client", "client/access client/commands", "client/guards", "operate", "serve", ".", "bench"],

@@ -15,6 +15,7 @@
 #include "tools/operate/delete_data.h"
 #include "tools/operate/erase.h"
 #include "tools/operate/export.h"
+#include "tools/operate/flyte.h"
 #include "tools/operate/rebuild.h"
 #include "tools/operate/restore.h"
 #include "tools/operate/token.h"
@@ -65,6 +66,7 @@ constexpr void (*kCommands[])(CommandSet&) = {
     add_backup_command,
     add_restore_command,
     add_delete_data_command,
+    add_flyte_command,
 };
 
 constexpr char kAbout[] =
@@ -104,6 +106,7 @@ Exit codes:
   7  no server answers, or it cannot serve now
   8  the log, an export or a proof is wrong
   9  `apply --check`: a ceiling gives the run less than it asks for;
+     `flyte status`: the mirror needs attention;
      `edit --check`, `plan`: the files would change something)";
 
 Answer refuse(const std::string& why) { return {kUsageError, "writ: " + why + "\n"}; }

@@ -9,10 +9,12 @@
 #include "events/proof/checkpoint_signer.h"
 #include "schema/resources/definition.h"
 #include "schema/resources/limits.h"
+#include "service/flyte/options.h"
 #include "service/http/admission/limits.h"
 #include "service/http/net/listen_address.h"
 #include "service/http/tls/certificate.h"
 #include "service/identity/authenticator.h"
+#include "service/webhooks/webhook.h"
 
 namespace writ {
 
@@ -42,6 +44,8 @@ struct ServerOptions {
   bool revert_definitions = false;        ///< Also to ones that the log has replaced.
   bool record_config = false;             ///< Make this server's limits and key binding.
   std::string log_level = "info";         ///< trace, debug, info, warn, error or off.
+  FlyteOptions flyte = {};
+  std::vector<Webhook> webhooks = {};
 };
 
 /// What the process that hosts a server provides: its database, files and signals.

@@ -19,6 +19,7 @@
 #include "service/audit/proof.h"
 #include "service/audit/service.h"
 #include "service/audit/watch.h"
+#include "service/flyte/service.h"
 #include "service/guards/expiry.h"
 #include "service/monitoring/health.h"
 #include "service/monitoring/log_metrics.h"
@@ -26,6 +27,7 @@
 #include "service/resources/read/type_feed.h"
 #include "service/runs/service.h"
 #include "service/settings/service.h"
+#include "service/webhooks/sender.h"
 
 namespace writ {
 
@@ -72,6 +74,9 @@ struct Parts {
   LeafOrigins origins;
   ApplyService apply;
   ChangeFeed feed;
+  const ConsumerHost consumers;
+  FlyteService flyte;
+  WebhookSenders webhooks;
   std::atomic<bool> stopping = false;
   DatabaseProbe probe;
   const std::unique_ptr<ContinuousCheck> check;

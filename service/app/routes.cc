@@ -29,11 +29,13 @@ bool is_own_host(const ServerOptions& options, std::string_view host) {
                      [&](const std::string& name) { return equals_ignore_case(name, host); });
 }
 
-void register_metrics(Router& router, const Front& front, const LogMetrics& log,
-                      const Sequencer& sequencer, const ContinuousCheck* check) {
+void register_metrics(Router& router, const Front& front, const Parts& parts) {
+  const ContinuousCheck* const check = parts.check.get();
   router.get("/metrics", [&, check](const HttpRequest&, HttpResponse& response) {
     auto families = front.requests.Collect();
-    for (auto& more : {server_metrics(front.server.state()), log.collect(sequencer.status())})
+    for (auto& more :
+         {server_metrics(front.server.state()), parts.log_metrics.collect(parts.sequencer.status()),
+          parts.flyte.metrics(), parts.webhooks.metrics()})
       families.insert(families.end(), more.begin(), more.end());
     families.push_back(counter("writ_stderr_lines_dropped_total",
                                "Lines that could not be written to standard error.",
@@ -80,6 +82,7 @@ void register_parts(Router& router, Parts& parts, const Front& front) {
   register_audit_service(router, parts.audit);
   register_apply_service(router, parts.apply);
   register_admin_service(router, parts.admin);
+  register_flyte_service(router, parts.flyte);
   register_watch(router, {parts.audit_pool, parts.changed_paths, parts.feed, stream_kinds()});
   register_proofs(router, parts.proofs);
   register_log_paths(router, parts.proofs);
@@ -87,7 +90,7 @@ void register_parts(Router& router, Parts& parts, const Front& front) {
   register_reflection(router);
   register_openapi(router, parts.health.version);
   register_console(router);
-  register_metrics(router, front, parts.log_metrics, parts.sequencer, parts.check.get());
+  register_metrics(router, front, parts);
   router.get("/schema",
              [schema = router.file_descriptor_set()](const HttpRequest&, HttpResponse& response) {
                response.content_type = "application/octet-stream";

@@ -61,6 +61,8 @@ constexpr std::array kAccess = {
                  Where::kAnywhere},
     MethodAccess{"writ.audit.v1.AuditService.GetConsistencyProof", Role::kAuditor, "",
                  Where::kAnywhere},
+    MethodAccess{"writ.flyte.v1.MirrorService.GetMirrorStatus", Role::kAuditor, "",
+                 Where::kEverywhere},
     MethodAccess{"writ.admin.v1.AdminService.Rebuild", Role::kAdmin, "", Where::kEverywhere},
     MethodAccess{"writ.admin.v1.AdminService.Verify", Role::kAuditor, "", Where::kEverywhere},
     MethodAccess{"writ.admin.v1.AdminService.Export", Role::kAuditor, "", Where::kEverywhere},

@@ -15,6 +15,7 @@
 #include "service/settings/protection.h"
 #include "service/settings/scope_walk.h"
 #include "service/settings/submit.h"
+#include "service/settings/write_hooks.h"
 
 namespace writ {
 namespace {
@@ -59,13 +60,14 @@ SettingsRecord write(Sequencer& sequencer, SettingsReader& reader, const Request
                      const Request& request, SettingsCommand::Kind kind, StreamVersion expected) {
   SettingsRecord record = wanted_record(context, request);
   const ScopeKey key = scope_key(request.key());
-  SettingsCommand command{kind, key, write_json(record.settings()), expected};
-  command.changed_paths = changed_from(reader, key, expected, record.settings());
   std::string print;
   if (!context.idempotency_key.empty())
     print = command_fingerprint(
         kind == SettingsCommand::Kind::kCreate ? "CreateSettings" : "UpdateSettings", key, expected,
         stable_bytes(record.settings()));
+  keep_omitted_settings(context, reader, request.settings(), expected, &record);
+  SettingsCommand command{kind, key, write_json(record.settings()), expected};
+  command.changed_paths = changed_from(reader, key, expected, record.settings());
   const std::string text = command.payload;
   // No record has the largest version, so that write fails.
   const auto next = static_cast<std::int64_t>(static_cast<std::uint64_t>(expected.value) + 1);

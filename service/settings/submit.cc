@@ -2,6 +2,7 @@
 
 #include "service/api/requests.h"
 #include "service/rpc/error.h"
+#include "service/settings/write_hooks.h"
 
 namespace writ {
 namespace {
@@ -27,6 +28,7 @@ Outcome submit_as_caller(Sequencer& sequencer, const RequestContext& context, st
   Outcome outcome = sequencer.submit(std::move(command));
   if (const auto* rejected = std::get_if<Rejected>(&outcome))
     if (const auto* error = std::any_cast<ConnectError>(&rejected->why)) throw ConnectError(*error);
+  if (const auto* accepted = std::get_if<Accepted>(&outcome)) await_mirrored(context, *accepted);
   return outcome;
 }
 
@@ -34,6 +36,7 @@ std::size_t bind_to_request(const RequestContext& context, ChangeSet* set) {
   set->caller = context.caller;
   set->reason = context.reason;
   set->hooks = context.write_hooks;
+  warn_of_flyte_values(context, *set);
   std::size_t bytes = 0;
   for (const auto& record : set->records) bytes += record.payload.size() + kCommandOverheadBytes;
   for (const auto& change : set->guards) bytes += change.ByteSizeLong() + kCommandOverheadBytes;

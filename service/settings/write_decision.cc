@@ -14,6 +14,7 @@
 #include "service/api/requests.h"
 #include "service/settings/lock_rules.h"
 #include "service/settings/protection.h"
+#include "service/settings/write_hooks.h"
 #include "writ/settings/v1/errors.pb.h"
 
 namespace writ {
@@ -83,7 +84,10 @@ class ChangePlanner {
 
  private:
   /// The rules for one changed scope, once the whole set is planned.
-  void check_scope(PlannedState::Changed& changed) { check_locks(changed, state_, &plan_); }
+  void check_scope(PlannedState::Changed& changed) {
+    check_locks(changed, state_, &plan_);
+    check_for_mirror(set_.hooks, changed.key, state_);
+  }
 
   static void check_version(const ScopeKey& key, const std::string& part, const Latest& current,
                             StreamVersion expected) {

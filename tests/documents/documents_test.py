@@ -41,6 +41,8 @@ MASKS = [
 # Blocks of commands that this test does not run, by document and first word: the test that does, or why none can.
 NOT_RUN = {
     ("README.md", "./tools/run"): "installs packages and builds",
+    ("docs/guides/flyte.md", "kubectl"): "tests/flyte/chart_test.py",
+    ("docs/guides/flyte.md", "writ"): "tests/flyte/chart_test.py",
     ("docs/guides/kubectl.md", "cd"): "needs Go; controller_test.py builds and runs it",
     ("docs/operations/alerts.md", "SELECT"): "tests/acceptance/operations/outage_test.cc",
     ("docs/operations/backup.md", "writ"): "tests/acceptance/operations/backup_test.cc",
@@ -159,7 +161,7 @@ class Documents(unittest.TestCase):
     def test_options_in_the_documents_exist(self):
         """Also of commands within a sentence."""
         for document in documents():
-            for command, options in re.findall(r"(?<![\w/])writ (?!writ )((?:token )?[a-z][a-z-]+)\b([^`|;&\n]*)", document.read_text()):
+            for command, options in re.findall(r"(?<![\w/])writ (?!writ )((?:token |flyte )?[a-z][a-z-]+)\b([^`|;&\n]*)", document.read_text()):
                 for option in re.findall(r" (--?[a-z][a-z-]*)", options):
                     self.assertRegex(self.help_of(command), rf"(?m)^ .*{option}\b", f"{document}: writ {command}{options}")
 

@@ -351,7 +351,7 @@ void Api::call(const pb::Message& request, pb::Message* response) {
     connection_->refuse(changes, result, result.body);
   if (!response->ParseFromString(result.body))
     throw Unreachable("the server at " + url_ + " sent a message that cannot be read");
-  Connection::show_warnings(result);
+  if (show_warnings_) Connection::show_warnings(result);
 }
 
 Api::Answer Api::send_json(const std::string& method, const std::string& path,
@@ -363,7 +363,7 @@ Api::Answer Api::send_json(const std::string& method, const std::string& path,
   if (!body.empty()) http.set_header("Content-Type", "application/json");
   http.body = body;
   httplib::Response result = connection_->send(http, method != "GET");
-  Connection::show_warnings(result);
+  if (show_warnings_) Connection::show_warnings(result);
   return {result.status, std::move(result.body)};
 }
 

@@ -84,6 +84,8 @@ class Api {
 
   /// Sent as `Writ-Reason` with each further call. Throws UsageError when it cannot be sent.
   void set_reason(const std::string& reason);
+  /// For a command that reports the same things in its own words.
+  void hide_warnings() { show_warnings_ = false; }
 
   /// Returns one answer. If the connection is lost, the call is sent again a few times, under the
   /// same Idempotency-Key, so a write never happens twice. Throws Refused, Unreachable.
@@ -127,6 +129,7 @@ class Api {
 
   std::string url_;
   Answers answers_;
+  bool show_warnings_ = true;
   std::unique_ptr<Connection> connection_;  // null where a function answers
 };
 

@@ -6,6 +6,7 @@
 
 #include "service/rpc/cors.h"
 #include "service/rpc/message_bytes.h"
+#include "tools/serve/consumer_options.h"
 #include "tools/serve/oidc_options.h"
 #include "tools/terminal/option_checks.h"
 
@@ -225,6 +226,7 @@ void add_serve_options(CLI::App& command, ServeOptions& options) {
   add_limit_options(command, options);
   add_check_option(command, options);
   add_availability_options(command, options);
+  add_consumer_options(command, options);
   add_database_options(command, options.database);
   command.footer(kServeNotes);
   command.callback([&command, &options] {

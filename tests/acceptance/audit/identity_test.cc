@@ -70,6 +70,7 @@ const std::vector<Needs> kNeeds = {
     {kAccessApi + "RecordTokenFile", "admin", R"({"unknown":1})"},
     {kAccessApi + "ListPrincipals", "auditor", R"({"role":"none"})"},
     {kAdmin + "Rebuild", "admin", R"({"projection":"settings"})"},
+    {"writ.flyte.v1.MirrorService/GetMirrorStatus", "auditor", "{}"},
     {kAdmin + "Verify", "auditor", "{}"},
     {kAdmin + "Export", "auditor", "{}"},
     {kAdmin + "Erase", "admin", R"({"position":"1"})"},
@@ -177,7 +178,8 @@ BOOST_FIXTURE_TEST_CASE(is_so_for_every_method_and_role_inside_and_outside_its_s
           const bool keyless = request == needs.request;
           const bool allowed =
               rank(role) >= rank(needs.role) &&
-              (needs.method.starts_with(kAdmin) || needs.method.ends_with("/RecordTokenFile")
+              (needs.method.starts_with(kAdmin) || needs.method.ends_with("/RecordTokenFile") ||
+                       needs.method.ends_with("/GetMirrorStatus")
                    ? held.scope == "*"
                    : in_scope || keyless);
           const std::string code = code_of(client, needs.method, request);

@@ -183,6 +183,7 @@ const std::multimap<std::string, std::string> kAsked = {
     {"writ.identity.v1.AccessService/RecordTokenFile", R"({"unknown":1})"},
     {"writ.identity.v1.AccessService/ListPrincipals", R"({"scope":"prod/x","at":%AT%})"},
     {kAdminApi + "Rebuild", R"({"projection":"settings"})"},
+    {"writ.flyte.v1.MirrorService/GetMirrorStatus", "{}"},
     {kAdminApi + "Verify", "{}"},
     {kAdminApi + "Export", "{}"},
     {kAdminApi + "Erase", R"({"position":"%N%","reason":"r"})"},
