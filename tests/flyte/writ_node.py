@@ -119,7 +119,8 @@ class Node:
     def request(self, path, body=None):
         if time.monotonic() > self._used + 2:
             self._connection.close()  # before the server's idle timeout does
-        self._connection.request("POST" if body else "GET", path, body, {"Content-Type": "application/json", "Writ-Reason": "test"})
+        self._connection.request("POST" if body else "GET", path, body,
+                                 {"Content-Type": "application/json", "Writ-Reason": "test"})
         response = self._connection.getresponse()
         text = response.read().decode()
         self._used = time.monotonic()
