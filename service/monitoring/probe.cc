@@ -29,7 +29,8 @@ DatabaseProbe::Finding DatabaseProbe::ask(std::chrono::milliseconds patience) {
   wanted_ = std::max(wanted_, question);
   asked_.notify_one();
   if (!answered_.wait_for(lock, patience, [&] { return done_ >= question; }))
-    return {"the database does not answer", finding_.head};
+    return {finding_.trouble == kNoStandby ? kNoStandby : "the database does not answer",
+            finding_.head};
   return finding_;
 }
 

@@ -2,7 +2,7 @@
 
 import shutil
 
-from cluster import Case, Node, Server, main, sql, writ
+from cluster import Case, Node, Server, main, sql, until, writ
 
 
 def token(data, name):
@@ -43,7 +43,7 @@ class Private(Case):
 
 class External(Case):
     def setUp(self):
-        node = Node(self)
+        node = self.node = Node(self)
         node.sql("CREATE ROLE keeper LOGIN PASSWORD 'a b'; CREATE ROLE serving LOGIN")
         node.sql("CREATE DATABASE settings OWNER keeper")
         (node.data / "pg_hba.conf").write_text("local all keeper scram-sha-256\nlocal all all trust\n")
@@ -86,6 +86,34 @@ class External(Case):
         (damaged / "backup.sql").write_text(dump.replace("\nCREATE TRIGGER", "\nCREATE NONSENSE"))
         self.assertIn("psql failed", self.restore(damaged, "--no-trial", status=1).stderr)
         self.assertIn("newer", self.serve().get().text)
+
+    def test_logs_and_keys_are_not_mixed_up(self):
+        url, key = self.node.url, self.key()
+        other = Server(self, url, *key)
+        other.write("other")
+        other.stop()
+        where = ["--database-url", url, "--data-dir", other.data, "--overwrite", "--no-trial"]
+        self.assertIn("another log", writ("backup", self.backup, *where, status=2).stderr)
+        self.assertIn("--signing-key", writ("restore", self.backup, "-m", "test", *where, status=2).stderr)
+        self.assertIn("another log", writ("restore", self.backup, "-m", "test", *where, *key, status=2).stderr)
+        own = self.directory()
+        writ("backup", own, *where, *key)
+        self.assertIn("it has signing-key", writ("backup", own, *where, status=2).stderr)
+        checkpoint = other.data / "checkpoint"
+        checkpoint.write_text(checkpoint.read_text().replace("\n1\n", "\n2\n"))
+        self.assertIn("has lost events", writ("backup", own, *where, *key, status=2).stderr)
+
+    def test_a_restore_does_not_revive_a_token_of_the_log(self):
+        admin = token(self.data, "admin")
+        until(lambda: self.server.get().status == 401)
+        issued = self.server.cli("token", "create", "--name", "ci", "--role", "viewer", "--scope", "*", "--expires-in", "1d",
+                                 **admin).stdout.strip()
+        self.server.cli("get", WRIT_TOKEN=issued)
+        writ("backup", self.backup, "--no-trial", "--overwrite", *self.where)
+        self.server.cli("token", "revoke", "ci", **admin)
+        self.server.stop()
+        self.assertIn("confirm-access", self.restore(self.backup, "--no-trial").stderr)
+        self.serve().cli("get", WRIT_TOKEN=issued, status=6)
 
     def test_only_a_good_backup_replaces_a_backup(self):
         before = (self.backup / "backup.sql").read_text()

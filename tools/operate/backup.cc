@@ -6,10 +6,13 @@
 #include <memory>
 #include <optional>
 
+#include "events/log/integrity/continuity.h"
 #include "events/proof/signing_keys.h"
+#include "tools/operate/checkpoint_file.h"
 #include "tools/operate/connect.h"
 #include "tools/operate/database.h"
 #include "tools/operate/dump.h"
+#include "tools/operate/log_options.h"
 #include "tools/terminal/exit_codes.h"
 #include "tools/terminal/stop_signals.h"
 
@@ -55,13 +58,36 @@ std::string running_database(const std::filesystem::path& data_directory) {
                    " has no private PostgreSQL running; give its --database-url");
 }
 
-/// It does not migrate: a backup before an upgrade must leave the database as it is.
-void dump_database(DatabaseOptions options, const std::filesystem::path& dump,
-                   const Interrupted& interrupted) {
+/// It does not migrate: a backup before an upgrade must leave the database as it is. Returns why
+/// the log does not continue the last checkpoint, or "".
+std::string dump_database(DatabaseOptions options, const std::filesystem::path& dump,
+                          const Interrupted& interrupted) {
   if (options.database_url.empty() && is_in_use(options.data_directory))
     options.database_url = running_database(options.data_directory);
   const ServiceDatabase database(options, print_progress, interrupted);
   write_dump(database.admin_connection(), dump, interrupted);
+  const auto file = last_checkpoint_file(options.data_directory);
+  if (!std::filesystem::exists(file)) return "";
+  const Checkpoint last = read_trusted_checkpoint(file);  // before the head, which it must not pass
+  Connection connection(with_session_settings(database.admin_connection()));
+  prepare_tile_queries(connection);
+  return trouble_with_checkpoint(connection, read_tree_head(connection), last);
+}
+
+/// An earlier backup stays if it may have something that the new one lacks.
+void check_replacement(const std::filesystem::path& earlier, const std::filesystem::path& draft,
+                       const std::string& loss) {
+  if (!std::filesystem::exists(earlier / kBackupDump)) return;
+  const auto refuse = [&](const std::string& why) {
+    throw client::UsageError(earlier.string() + " was not replaced: " + why +
+                             "; check the options, or name a new directory");
+  };
+  if (!loss.empty()) refuse("it may have the events that the database lost");
+  if (log_id_of_dump(earlier / kBackupDump) != log_id_of_dump(draft / kBackupDump))
+    refuse("it is a backup of another log");
+  for (const std::string name : {kBackupTokens, kBackupKey})
+    if (std::filesystem::exists(earlier / name) && !std::filesystem::exists(draft / name))
+      refuse("it has " + name + ", and the new backup would not");
 }
 
 int run_backup(const BackupOptions& options) {
@@ -73,7 +99,8 @@ int run_backup(const BackupOptions& options) {
   StopSignals signals;
   const auto interrupted = [&] { return signals.requested(); };
   const ScratchDirectory draft(target.parent_path());
-  dump_database(options.database, draft.path / kBackupDump, interrupted);
+  const std::string loss = dump_database(options.database, draft.path / kBackupDump, interrupted);
+  if (!loss.empty()) print_progress("warning: the database has lost events: " + loss);
   std::string saved = "the database";
   for (const auto& [name, given] :
        {std::pair<std::string, std::filesystem::path>(kBackupTokens, options.token_file),
@@ -83,6 +110,10 @@ int run_backup(const BackupOptions& options) {
     write_durably(draft.path / name, read_backup_file(file), 0600);
     saved += ", " + name;
   }
+  if (!std::filesystem::exists(draft.path / kBackupKey))
+    print_progress(
+        "warning: no signing key was found; if the server has one, give it as --signing-key");
+  check_replacement(target, draft.path, loss);
   std::string verdict = "not verified";
   try {
     if (!options.no_trial)

@@ -92,6 +92,14 @@ std::string read_backup_file(const std::filesystem::path& file) {
   return content;
 }
 
+std::string log_id_of_dump(const std::filesystem::path& dump) {
+  std::ifstream in(dump);
+  for (std::string line; std::getline(in, line);)
+    if (line.starts_with("COPY writ.log_head (log_id,") && std::getline(in, line, '\t'))
+      return line.substr(line.find('x') + 1);
+  return "";
+}
+
 void write_dump(const std::string& conninfo, const std::filesystem::path& dump,
                 const Interrupted& interrupted) {
   run_client_program("pg_dump", conninfo,

@@ -27,6 +27,9 @@ std::string backup_checksums(const std::filesystem::path& backup);
 /// The whole content of a small file. Throws StartError.
 std::string read_backup_file(const std::filesystem::path& file);
 
+/// The id of the log in a dump, in hex; "" if it has none.
+std::string log_id_of_dump(const std::filesystem::path& dump);
+
 /// Runs pg_dump on Writ's schemas. Throws StartError.
 void write_dump(const std::string& conninfo, const std::filesystem::path& dump,
                 const Interrupted& interrupted);

@@ -45,7 +45,8 @@ struct RestoreOptions {
 void check_backup_files(const std::filesystem::path& backup) {
   if (std::filesystem::exists(backup / kBackupChecksums) &&
       read_backup_file(backup / kBackupChecksums) != backup_checksums(backup))
-    throw CorruptLog("the files in " + backup.string() + " do not match " + kBackupChecksums);
+    throw CorruptLog("the files in " + backup.string() + " do not match " + kBackupChecksums +
+                     " (`sha256sum -c` shows which)");
   std::string tail(256, '\0');
   const auto size = static_cast<std::streamsize>(tail.size());
   std::ifstream(backup / kBackupDump, std::ios::binary)
@@ -55,6 +56,21 @@ void check_backup_files(const std::filesystem::path& backup) {
     throw CorruptLog((backup / kBackupDump).string() + " is not a complete output of pg_dump");
 }
 
+/// The restore signs a checkpoint, which the server must be able to verify with its own key.
+void check_restore_key(const RestoreOptions& options) {
+  const auto& data = options.database.data_directory;
+  SignerOptions signer{options.log.signing_key, false, last_checkpoint_file(data),
+                       options.log.log_name};
+  for (const auto& directory : {data, options.directory})
+    if (signer.key_file.empty() && std::filesystem::exists(directory / kBackupKey))
+      signer.key_file = directory / kBackupKey;
+  if (signer.key_file.empty() ? std::filesystem::exists(signer.last_file)
+                              : !CheckpointSigner(signer, "").distrust().empty())
+    throw client::UsageError(
+        "no key here verifies " + signer.last_file.string() +
+        "; give the server's --signing-key, or delete that file if the key is lost");
+}
+
 void check_restore_options(const RestoreOptions& options) {
   if (!std::filesystem::exists(options.directory / kBackupDump))
     throw client::UsageError(options.directory.string() + " has no " + kBackupDump +
@@ -62,7 +78,7 @@ void check_restore_options(const RestoreOptions& options) {
   if (options.reason.empty() || options.reason.size() > kMaxReasonBytes ||
       !is_storable(options.reason))
     throw client::UsageError("--reason must be 1 to 4096 bytes of UTF-8");
-  if (!options.log.signing_key.empty()) static_cast<void>(SigningKeys(options.log.signing_key));
+  check_restore_key(options);
   if (!options.with_tokens) return;
   if (!std::filesystem::exists(options.directory / kBackupTokens))
     throw client::UsageError("the backup has no token file; leave out --with-tokens");
@@ -77,6 +93,7 @@ struct ReplacedLog {
   std::string description;  ///< "" if the database has no events.
   std::optional<Digest> root = {};
   bool needs_tokens = false;
+  std::string log_id = {};
 };
 
 ReplacedLog read_replaced_log(const std::string& conninfo) {
@@ -86,7 +103,7 @@ ReplacedLog read_replaced_log(const std::string& conninfo) {
     const TreeHead head = read_tree_head(connection);
     return {head.size.value == 0 ? ""
                                  : "a log that ends at position " + std::to_string(head.size.value),
-            head.root, needs_tokens(connection)};
+            head.root, needs_tokens(connection), head.log_id};
   } catch (const StorageError&) {
     return {"a log that cannot be read", {}, true};
   }
@@ -150,6 +167,8 @@ int run_restore(const RestoreOptions& options) {
   const char* next_step = "; nothing was changed. Use another backup";
   try {
     check_backup_files(options.directory);
+    const std::string log_id = log_id_of_dump(dump);
+    if (log_id.empty()) throw CorruptLog(dump.string() + " has no log");
     StopSignals signals;
     const auto interrupted = [&] { return signals.requested(); };
     const ServiceDatabase database(options.database, print_progress, interrupted);
@@ -159,6 +178,10 @@ int run_restore(const RestoreOptions& options) {
     if (exclusive.hold() == 0) throw DirectoryInUse("a server is using this database");
     const ReplacedLog replaced = read_replaced_log(owner);
     if (!replaced.description.empty()) {
+      if (!replaced.log_id.empty() && replaced.log_id != log_id)
+        throw client::UsageError("the backup is of the log " + log_id +
+                                 ", and the database has another log, " + replaced.log_id +
+                                 "; restore into a new data directory or an empty database");
       if (!options.overwrite)
         throw client::UsageError("the database has " + replaced.description +
                                  "; add --overwrite to replace it with the backup");

@@ -158,7 +158,7 @@ WriterSession::Written WriterSession::commit(Batch& batch) {
   } catch (const ConnectionLost& e) {
     connection_.reset();
     options_.warn("the database was lost during a commit; finding out what became of it");
-    if (says_wal_is_full(e)) report_lost(e);
+    if (says_wal_is_full(e) || dynamic_cast<const NotReplicated*>(&e) != nullptr) report_lost(e);
     if (!was_committed(batch, options_.conninfo, options_.patience)) return Written::kNothing;
   }
   report("", "");
