@@ -303,6 +303,8 @@ struct Api::Connection {
     for (std::size_t i = 0; i < response.get_header_value_count("Warning"); ++i) {
       std::string text = response.get_header_value("Warning", i);
       if (text.starts_with("299 - ")) text.erase(0, 6);
+      thread_local std::string last;  // a command makes several calls
+      if (std::exchange(last, text) == text) continue;
       std::cerr << "writ: warning of the server: " << printable(text) << std::endl;
     }
   }

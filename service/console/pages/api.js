@@ -2,6 +2,7 @@
 
 import {SERVER} from './address.js';
 import {texts} from './texts.js';
+import {showWarnings} from './warnings.js';
 
 const REMEMBERED = 'writ-token';
 const JSON_TYPE = 'application/json';
@@ -45,7 +46,7 @@ async function errorOf(response) {
 
 async function send(path, options) {
   try {
-    return await fetch(new URL(path, SERVER), options);
+    return showWarnings(path, await fetch(new URL(path, SERVER), options));
   } catch (error) {
     if (error.name === 'AbortError') throw error;
     throw new ApiError('unreachable', texts.noAnswer);

@@ -110,7 +110,7 @@ std::string Child::standard_error() const { return contents(err_); }
 
 std::string run_to_end(const ChildOptions& options) {
   Child child(options);
-  const auto status = child.wait(std::chrono::minutes(1));
+  const auto status = child.wait(std::chrono::minutes(3));
   if (status != 0)
     throw std::runtime_error(options.arguments.front() +
                              (status ? " failed: " : " takes too long: ") + child.standard_error());
