@@ -181,11 +181,14 @@ class Declarations {
 
 }  // namespace
 
-std::vector<Definition> read_definitions(const std::vector<DefinitionFile>& files,
+std::vector<Definition> read_definitions(std::vector<DefinitionFile> files,
                                          DefinitionFindings* findings,
                                          const std::function<void(const std::string&)>& warn) {
   Declarations declarations(findings, warn);
-  for (const DefinitionFile& file : files) declarations.read(file);
+  for (DefinitionFile& file : files) {
+    declarations.read(file);
+    std::string().swap(file.text);
+  }
   return declarations.finish();
 }
 

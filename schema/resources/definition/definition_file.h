@@ -59,7 +59,7 @@ struct DefinitionFindings {
 ///
 /// Empty files and documents of other kinds, such as a Kustomization, are skipped with a warning,
 /// which goes to `findings` and to `warn`. Without `findings`, it throws if all are skipped.
-std::vector<Definition> read_definitions(const std::vector<DefinitionFile>& files,
+std::vector<Definition> read_definitions(std::vector<DefinitionFile> files,
                                          DefinitionFindings* findings = nullptr,
                                          const std::function<void(const std::string&)>& warn = {});
 

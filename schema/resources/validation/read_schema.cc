@@ -62,10 +62,10 @@ void take_count(const JsonValue& value, const Place& place, SchemaNode* node) {
   node->*member = *value.integer();
 }
 
-template <std::optional<JsonValue> SchemaNode::*member>
+template <std::unique_ptr<JsonValue> SchemaNode::*member>
 void take_number(const JsonValue& value, const Place& place, SchemaNode* node) {
   if (value.integer() == nullptr && value.fraction() == nullptr) place.refuse("must be a number");
-  node->*member = value;
+  node->*member = std::make_unique<JsonValue>(value);
 }
 
 template <std::vector<std::string> SchemaNode::*member>
@@ -125,7 +125,7 @@ void take_enum(const JsonValue& value, const Place& place, SchemaNode* node) {
 
 void take_default(const JsonValue& value, const Place&, SchemaNode* node) {
   // As in Kubernetes, null means no default.
-  if (!value.is_null()) node->default_value = value;
+  if (!value.is_null()) node->default_value = std::make_unique<JsonValue>(value);
 }
 
 void take_format(const JsonValue& value, const Place& place, SchemaNode* node) {

@@ -57,8 +57,8 @@ struct SchemaNode {
   Owned additional;             ///< For members that are not in `properties`.
   bool any_additional = false;  ///< They may be anything.
   Owned items;
-  std::optional<JsonValue> default_value;  ///< Whole: with the defaults within it.
-  std::size_t default_size = 0;            ///< Of its text.
+  std::unique_ptr<JsonValue> default_value;  ///< Whole: with the defaults within it.
+  std::size_t default_size = 0;              ///< Of its text.
 
   // The checks of a value.
   std::vector<std::string> required;
@@ -69,7 +69,7 @@ struct SchemaNode {
   std::unique_ptr<const re2::RE2> pattern;
   std::optional<std::int64_t> min_length, max_length, min_items, max_items, min_properties,
       max_properties;
-  std::optional<JsonValue> minimum, maximum, multiple_of;
+  std::unique_ptr<JsonValue> minimum, maximum, multiple_of;
   bool above_minimum = false, below_maximum = false;  ///< exclusiveMinimum, exclusiveMaximum
   std::vector<Owned> all_of, any_of, one_of;
   Owned none_of;  ///< `not`

@@ -117,8 +117,9 @@ std::vector<Definition> ManifestWrite::compile(const std::string& manifest) {
   std::vector<DefinitionFile> files = {{"", crd}};
   if (!rules.empty())
     files.push_back({operation_.type == &rules_type() ? "" : "its ResourceRules", rules});
-  std::vector<Definition> versions = read_definitions(
-      files, nullptr, [&](const std::string& warning) { context_.warn(without_line(warning)); });
+  std::vector<Definition> versions =
+      read_definitions(std::move(files), nullptr,
+                       [&](const std::string& warning) { context_.warn(without_line(warning)); });
   if (versions.empty())
     refuse(
         "at least one version must be served; to retire the type, delete its "
