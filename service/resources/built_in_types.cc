@@ -10,7 +10,8 @@ namespace writ {
 namespace {
 
 constexpr char kManifestSchema[] = R"({"type": "object", "required": ["spec"], "properties": {
-    "spec": {"type": "object", "x-kubernetes-preserve-unknown-fields": true},
+    "spec": {"type": "object", "x-kubernetes-preserve-unknown-fields": true,
+             "description": "Declares a type. The manual lists the fields under Define resource types."},
     "status": {"type": "object", "x-kubernetes-preserve-unknown-fields": true}}})";
 
 /// `columns` are names with their JSONPaths.
@@ -44,6 +45,7 @@ KnownDefinition make_event_type(bool is_core) {
        {"Type", ".type"},
        {"Reason", ".reason"},
        {"Kind", about + "kind"},
+       {"Object", about + "name"},
        {"Message", is_core ? ".message" : ".note"}});
   type.published.selectable_fields = {".reason", ".type",
                                       is_core ? ".reportingComponent" : ".reportingController"};

@@ -139,9 +139,14 @@ JsonValue wire_schema(std::span<const WireField> fields) {
     if (is_wire_integer(field.type))
       one = Members{{"type", "integer"}, {"format", "int32"}, {"minimum", 0}};
     if (field.type == Wire::kTime || field.type == Wire::kMicroTime) {
-      one["format"] = "date-time";
-      // One time that Go cannot parse would break every list.
-      one["pattern"] = field.type == Wire::kTime ? R"(T.*[Z\d]$)" : R"(T.*\.\d{6}[-+Z])";
+      // One time that Go cannot parse would break every list. Below allOf, the format leaves `self`
+      // a string.
+      one["allOf"] = JsonValue::Array{Members{{"format", "date-time"}}};
+      const bool is_micro = field.type == Wire::kMicroTime;
+      one["x-kubernetes-validations"] = JsonValue::Array{Members{
+          {"rule", is_micro ? "self.matches('T.*[.][0-9]{6}[-+Z]')" : "self.matches('T.*[Z0-9]$')"},
+          {"message", is_micro ? "needs six fractional digits, as in 2026-01-31T12:00:00.000000Z"
+                               : "must be written as in 2026-01-31T12:00:00Z"}}};
     }
     schema["properties"][field.name] =
         field.repeated ? Members{{"type", "array"}, {"items", one}} : one;

@@ -89,7 +89,7 @@ class BuiltIn(ServerTest):
         self.assertEqual(api.names(NAMESPACES, labelSelector="team=blue"), ["a", "v1:b"])
         self.assertIn("blue", self.writ("log", "-r", "namespaces.v1.core//v1:b"))
         api.ok("POST", CUPS, cup("one"))
-        self.assertIn("has objects", self.kubectl("delete", "namespace", "a", code=1))
+        self.assertIn("such as cups.v1.shop.example/one", self.kubectl("delete", "namespace", "a", code=1))
         self.kubectl("delete", "namespace", "v1:b")
         self.assertEqual(api.names(NAMESPACES), ["a", "c"])
         self.writ("verify")

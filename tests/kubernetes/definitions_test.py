@@ -72,6 +72,7 @@ class Definitions(ServerTest):
         self.assertEqual(one.names(CUPS.replace("cups", "pots")), [])
         self.assertIn("retired", self.kubectl("delete", "crd", NAME))
         self.assertEqual(one.error("POST", CUPS, cup("two")), (405, "TypeRetired"))
+        self.assertIn("is retired", one.send("GET", paths[1]).warnings[0])
         other.ok("POST", CRDS, crd(versions=("v2",)))
         one.ok("POST", paths[1], cup("two"))
         self.assertEqual(one.names(paths[1], index="text", value="blue"), ["one", "two"])

@@ -199,7 +199,10 @@ class Differential(unittest.TestCase):
 def install(api, manifest):
     api.ok("POST", CRDS, manifest)
     deadline = time.monotonic() + 60
-    while api.send("GET", f"/apis/shop.example/v1/{manifest['spec']['names']['plural']}").status != 200:
+    while True:
+        with api.open("GET", f"/apis/shop.example/v1/{manifest['spec']['names']['plural']}") as response:
+            if response.status == 200:
+                return
         assert time.monotonic() < deadline
         time.sleep(0.1)
 

@@ -113,6 +113,10 @@ void add_warning(std::string_view warning, HttpResponse& response) {
 }
 
 void warn_deprecated(const KnownDefinition& type, HttpResponse& response) {
+  if (type.retired)
+    add_warning(type.type.id() +
+                    " is retired: no definition serves this version, so its objects are read-only",
+                response);
   if (type.published.deprecation) add_warning(*type.published.deprecation, response);
 }
 
