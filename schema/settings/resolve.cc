@@ -104,8 +104,14 @@ gv::Constraint constraint_of(const SettingSlot& slot, const SlotTrace& trace,
     *constraint.mutable_requested() = slot.describe(trace.requested.value);
     constraint.set_requested_at(wire_level(trace.requested.level));
   } else {
+    // Beside an exception, the lock that it lifts explains more than the scope's own.
+    const bool is_lifted = verdict.effective.exception != nullptr &&
+                           std::ranges::any_of(trace.bounds, [](const auto& one) {
+                             return one.lifted_to.has_value();
+                           });
     for (const LockBound& bound : trace.bounds)
-      if (binding == nullptr || !slot.is_within(binding->limit.value, bound.limit.value))
+      if ((!is_lifted || bound.lifted_to) &&
+          (binding == nullptr || !slot.is_within(binding->limit.value, bound.limit.value)))
         binding = &bound;
   }
   if (binding != nullptr) {

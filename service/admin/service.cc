@@ -18,6 +18,7 @@
 #include "projections/replay/rebuild.h"
 #include "projections/replay/verify.h"
 #include "service/api/requests.h"
+#include "service/audit/point.h"
 #include "writ/admin/v1/admin.pb.h"
 
 namespace writ {
@@ -32,7 +33,6 @@ constexpr std::size_t kErasureBytes = 2048;  // what one takes in memory
 constexpr std::size_t kLinesBytes = 256 * 1024;
 
 std::uint64_t number(std::int64_t value) { return static_cast<std::uint64_t>(value); }
-std::uint64_t number(Position position) { return number(position.value); }
 std::string bytes(const Digest& digest) { return std::string(bytes_of(digest)); }
 
 /// Thrown to stop a long task when its caller has gone.

@@ -4,6 +4,7 @@
 #include <limits>
 
 #include "schema/json/parsed_size.h"
+#include "service/api/proto_time.h"
 #include "service/api/requests.h"
 #include "service/audit/service.h"
 #include "service/guards/effects.h"
@@ -31,6 +32,19 @@ struct LoadedProposal {
   gv::StoredProposal stored;  ///< The newest state, with the content unless that was erased.
 };
 
+/// The stored differences count an exception's duration from the proposal, but it began `delay`
+/// later.
+void postpone_exceptions(std::chrono::microseconds delay, gv::ProposalContent* content) {
+  for (const gv::ScopeChange& change : content->changes()) {
+    if (!change.grant().has_duration()) continue;
+    for (gv::ScopeDiff& diff : *content->mutable_diffs())
+      for (audit::v1::LeafChange& leaf : *diff.mutable_leaves())
+        if (leaf.after().has_expires() && scope_key(diff.key()) == scope_key(change.key()))
+          *leaf.mutable_after()->mutable_expires() =
+              to_proto(from_proto(leaf.after().expires(), "expires") + delay);
+  }
+}
+
 /// From the log, since a decision will rely on the content.
 LoadedProposal load_proposal(const GuardSources& sources, const RequestContext& context,
                              std::uint64_t wanted, MemoryReservation& memory) {
@@ -52,6 +66,8 @@ LoadedProposal load_proposal(const GuardSources& sources, const RequestContext& 
       *loaded.stored.mutable_content() = parse_policy<gv::StoredProposal>(*first.payload).content();
     gv::Proposal& proposal = *loaded.stored.mutable_proposal();
     if (!may_read_proposal(context.caller, proposal)) throw missing();
+    if (proposal.state() == gv::PROPOSAL_STATE_APPLIED)
+      postpone_exceptions(last->recorded_at - first.recorded_at, loaded.stored.mutable_content());
     proposal.set_number(wanted);
     proposal.set_state(state_at(proposal, wall_clock()));
     return loaded;

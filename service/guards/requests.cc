@@ -89,6 +89,8 @@ void refuse_ignored(const RequestContext& context) {
 }
 
 void require_reason(const RequestContext& context) {
+  if (context.reason.empty())
+    refuse({{"reason", "exceptions, proposals and emergency changes need a reason (Writ-Reason)"}});
   RequestContext strict = context;
   strict.reason_required = true;
   check_reason(strict);

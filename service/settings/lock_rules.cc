@@ -115,7 +115,7 @@ std::string exception_command(const ScopeKey& key, const gv::Constraint& broken)
                                                     "=" + value_text(broken.requested()) + ": " +
                                                     by + rule + ". Ask an admin there for `" +
                                                     exception_command(key, broken) +
-                                                    "`, or run that with --propose")
+                                                    "`, or request that exception with --propose")
       .with_detail(std::move(detail));
 }
 

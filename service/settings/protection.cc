@@ -146,7 +146,8 @@ void require_admin_roles(const ChangePlan& plan, const Caller& caller,
 
 void require_direct(const ChangePlan& plan, const Caller& caller, bool emergency) {
   if (plan.admin_needed.empty() && plan.protections.empty()) return;
-  const std::string next_step = ". Use --propose to ask for approval";
+  const std::string next_step =
+      ". Use --propose to ask for approval (in the API, ApplyChanges with `propose`)";
   require_admin_roles(plan, caller, next_step);
   for (const auto& [name, approvals] : plan.protections) {
     if (emergency)

@@ -59,6 +59,8 @@ class Approvals(Deployment):
         self.assertEqual(self.gpu(), "8")
         self.writ(f"approve {number}")
         self.assertEqual(self.gpu(), "32")
+        granted = self.call(GUARD + "ListGuards", {})["guards"][-1]["guard"]["exceptions"][0]
+        self.assertIn(granted["expires"], self.writ(f"proposals {number} -o json"))
         self.assertRegex(self.writ(f"blame {RECSYS}"), 'admin, approved by root .*"please"')
         self.writ(f"exception revoke {RECSYS} {GPU}", "admin")
         self.assertIn("already applied", self.writ(f"approve {number}", status=3))

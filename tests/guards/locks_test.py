@@ -83,7 +83,11 @@ class Locks(Deployment):
         self.writ(f"{GRANT} --for 1h", "owner", 6)
         self.writ(f"{GRANT} --for 1h", "admin")
         self.assertNotIn("training", self.writ("exception list -o json", "viewer"))
-        self.assertNotIn("training", str(self.call(GUARD + "Resolve", {"queries": [{"key": key("production/recsys")}]}, "viewer")))
+        resolved = self.call(GUARD + "Resolve", {"queries": [{"key": key("production/recsys")}]}, "viewer")
+        self.assertNotIn("training", str(resolved))
+        self.writ(f"set {RECSYS} {GPU}=4")
+        self.writ(f"lock {RECSYS} {GPU}")
+        self.assertIn("; locked by production at 8", self.writ(f"get {RECSYS}"))
         self.writ(f"set {GPU}=16")
         self.writ(f"lock {GPU}")
         self.assertEqual(self.gpu(), "16")
@@ -96,7 +100,8 @@ class Locks(Deployment):
         self.lock_production()
         for command, status, message in (
                 (f"inherit -d production {GPU}", 3, "unlock it first"), ("lock -d production labels.a", 3, "set it there first"),
-                ("unlock -d production labels.a", 5, "no lock"), (GRANT, 2, "needs an end"), (f"{GRANT} --for 367d", 3, "366 days"),
+                ("unlock -d production labels.a", 5, "no lock"), (GRANT, 2, "needs an end"),
+                (f"{GRANT} --for 367d", 3, "366 days"),
                 (f"{GRANT} --until 2020-01-01", 3, "future"), (f"exception grant {RECSYS} {GPU}=32 --for 1h", 3, "reason"),
                 (f"exception grant {RECSYS} {GPU}=4 --for 1h -m x", 3, "needs no exception"),
                 (f"exception grant {RECSYS} {GPU}=many --for 1h -m x", 3, "invalid")):
@@ -114,9 +119,11 @@ class Locks(Deployment):
         account, variable = {"runAs": {"k8sServiceAccount": "mine"}}, {"key": "A", "value": "mine"}
         pod = {"serviceAccountName": "mine", "containers": [{"name": "c", "env": [{"name": "A", "valueFrom": {"x": "mine"}}]}]}
         request = {"key": key("production/recsys"),
-                   "runSpec": {"queue": "mine", "maxActionConcurrency": 99, "securityContext": account, "envs": {"values": [variable]},
+                   "runSpec": {"queue": "mine", "maxActionConcurrency": 99, "securityContext": account,
+                               "envs": {"values": [variable]},
                                "k8sMetadata": {"namespace": "mine"}, "labels": {"values": {"team": "mine"}}},
-                   "tasks": [{"container": {"env": [variable]}, "securityContext": account, "metadata": {"podTemplateName": "mine"}},
+                   "tasks": [{"container": {"env": [variable]}, "securityContext": account,
+                              "metadata": {"podTemplateName": "mine"}},
                              {"k8sPod": {"podSpec": pod, "primaryContainerName": "c", "metadata": {"labels": {"team": "mine"}}}}]}
         method = "writ.apply.v1.ApplyService/ApplyRun"
         self.assertEqual(self.call(method, request)["runSpec"]["queue"], "mine")

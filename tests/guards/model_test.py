@@ -20,7 +20,8 @@ FIELDS = {GPU: ["taskResource", "max", "gpu", "quantityValue"], LIMIT: ["run", "
 # None is UNSET.
 CHOICES = {GPU: ["2", "8", "8000m", "32", None], LIMIT: ["0", "5", "50", None], ANONYMOUS: [True, False, None],
            QUEUE: ["x", "y", "z", None], **{path: ["1", "2"] for path in ENTRIES}}
-LOOSENESS = {GPU: {"2": 2, "8": 8, "8000m": 8, "32": 32, None: math.inf}, LIMIT: {"5": 5, "50": 50, "0": math.inf, None: math.inf},
+LOOSENESS = {GPU: {"2": 2, "8": 8, "8000m": 8, "32": 32, None: math.inf},
+             LIMIT: {"5": 5, "50": 50, "0": math.inf, None: math.inf},
              ANONYMOUS: {True: 0, False: 1, None: 1}}
 CHAINS = {"": [""], "d": ["", "d"], "d/p": ["", "d", "d/p"], "d/q": ["", "d", "d/q"]}
 

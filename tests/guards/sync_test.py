@@ -59,7 +59,7 @@ class Sync(Deployment):
         self.writ("set -d a labels.a=1")
         self.write("git/a.yaml", "labels.a: 1\n")
         self.write("git/b.yaml", "labels.a: 1\n")
-        self.assertIn("--base 1", self.writ("plan git", status=9))
+        self.assertIn("`writ sync git --prune --base 1`", self.writ("plan git --prune", status=9))
         self.writ("set -d a labels.a=2")
         self.assertIn("git/a.yaml: root changed the settings of a at position 2", self.writ("sync git --base 1", status=4))
         self.writ("sync git --base 3", status=3)
@@ -77,7 +77,8 @@ class Sync(Deployment):
         self.assertIn("at most 1000", self.writ("sync git", status=3))
         (self.folder / "git/d/p1000.yaml").unlink()
         # Holds the append halfway through its rows.
-        self.sql("""CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(2); RETURN NEW; END';
+        self.sql("""CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql
+                    AS 'BEGIN PERFORM pg_sleep(2); RETURN NEW; END';
                     CREATE TRIGGER stall BEFORE INSERT ON writ.events FOR EACH ROW WHEN (NEW.position = 500)
                     EXECUTE FUNCTION public.stall()""")
         with subprocess.Popen([self.program, "sync", self.folder / "git"], env=self.environment("root"),
@@ -94,7 +95,8 @@ class Sync(Deployment):
     def test_lists_are_paged(self):
         scopes = [f"{i % 2}d/p{i}" for i in range(1025)]
         for some, lock in ((scopes[:51], [GPU]), (scopes[51:], [])):
-            self.call(GUARD + "ApplyChanges", {"changes": [{"key": key(one), "settings": gpus(32), "lock": lock} for one in some]})
+            changes = [{"key": key(one), "settings": gpus(32), "lock": lock} for one in some]
+            self.call(GUARD + "ApplyChanges", {"changes": changes})
         self.assertEqual(len(json.loads(self.writ("locks -o json"))["guards"]), 51)
         self.writ(f"set {GPU}=8")
         pages = [json.loads(line)["effects"] for line in self.writ(f"lock {GPU} --dry-run -o json").splitlines()]

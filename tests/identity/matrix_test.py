@@ -53,7 +53,8 @@ def rules(position):
         GUARD + "Resolve": [Rule("viewer", scopes, {"queries": [{"key": key}]}) for scopes, key in KEYS],
         GUARD + "ListGuards": [Rule("viewer", SCOPES[:4], {})],
         **{"/writ.guard.v1.ProposalService/" + name: [Rule(role, ANY, {})] for name, role in (
-            ("ListProposals", "auditor"), ("GetProposal", "auditor"), ("ApproveProposal", "editor"), ("RejectProposal", "editor"))},
+            ("ListProposals", "auditor"), ("GetProposal", "auditor"),
+            ("ApproveProposal", "editor"), ("RejectProposal", "editor"))},
         AUDIT + "ListChanges": [Rule("auditor", scopes, {"filter": {"key": key}}) for scopes, key in KEYS],
         AUDIT + "WatchChanges": [Rule("auditor", scopes, frame({"filter": {"key": key}, "afterPosition": 10**9}))
                                  for scopes, key in KEYS],

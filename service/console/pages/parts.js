@@ -50,12 +50,13 @@ export function chip(value, from, scope, properties = {}) {
 
 /** A value that was added or removed. */
 const side = (tag, value) => value === undefined ? null
-    : h(tag, {}, plain(value), value === UNSET && h('span', {class: 'aside'}, ` ${texts.unset}`));
+    : h(tag, {}, value?.device && Object.keys(value).length > 1 ? JSON.stringify(value) : plain(value), value === UNSET && h('span', {class: 'aside'}, ` ${texts.unset}`));
 
 /** The effect of a change on each setting, each with an `aside`. A map as a whole is left out if its entries are listed. */
 export function differences({leaves = [], erased, type}, scope, aside = () => null) {
   if (erased) return h('p', {class: 'hint'}, texts.erased);
-  const told = leaves.filter(({path, aspect}) => aspect || !leaves.some((other) => other.path.startsWith(`${path}[`)));
+  const told = leaves.filter(({path, aspect, before, after}) => aspect || !type && [before, after].some((one) => valueOf(one) === UNSET)
+      || !leaves.some((other) => other.path.startsWith(`${path}[`)));
   if (!told.length) return h('p', {class: 'hint'}, type?.startsWith('settings.') ? texts.noLeaves : type);
   return h('ul', {class: 'differences'}, told.map(({path, before, after, aspect, key}, i) => h('li', {},
       key && [scopeLink(scopeText(key)), ' '], aspect && [h('span', {class: `badge is-${aspect}`}, texts.guard.aspects[aspect] ?? aspect), ' '],

@@ -47,7 +47,7 @@ async function guardrails({signal, params, schema}) {
       one.scopes.length === 1 ? scopeLink(scopeText(one.scopes[0])) : texts.scopes(one.scopes.length), [one.proposer, ', ', moment(one.created)], stateText(one)]),
     [h('a', {href: here({all: !all && 'yes', before: ''})}, all ? texts.guard.onlyOpen : texts.guard.alsoClosed),
       page.nextCursor && h('a', {href: here({before: page.nextCursor})}, texts.guard.more)]),
-    section(texts.guard.exceptions, [texts.scope, texts.setting, texts.value, texts.reason], rows('exceptions', (one) => [
+    section(texts.guard.exceptions, [texts.scope, texts.setting, texts.value, texts.lastChange], rows('exceptions', (one) => [
       [h('code', {}, brief(saidAt(one.value, one.path, schema))), ' ', fill(texts.guard.until, {time: absolute(new Date(one.expires))})],
       one.grantedBy && [h('b', {}, one.grantedBy), ' ', h('q', {}, one.reason)]])),
     section(texts.guard.locks, [texts.scope, texts.setting], rows('locks', () => [])),

@@ -262,8 +262,9 @@ BOOST_AUTO_TEST_CASE(of_one_table_alone_keeps_nobody_longer_than_they_wait) {
   holder.exec(
       "SET idle_in_transaction_session_timeout = 0; BEGIN; LOCK TABLE writ.settings, writ.events "
       "IN ACCESS EXCLUSIVE MODE");
+  // The writes have cached the chain of "a", so only another scope needs the table.
   const std::pair<std::string, std::string> reads[] = {
-      {kService + "GetSettings", R"({"key":{"domain":"a"}})"},
+      {kService + "GetSettings", R"({"key":{"domain":"b"}})"},
       {"/writ.audit.v1.AuditService/ListChanges", "{}"}};
   for (const auto& [method, request] : reads) {
     const auto begin = std::chrono::steady_clock::now();
@@ -280,7 +281,7 @@ BOOST_AUTO_TEST_CASE(of_one_table_alone_keeps_nobody_longer_than_they_wait) {
   BOOST_REQUIRE(holders.size() == 1);
   BOOST_TEST(holders[0][0] == holder.exec("SELECT pg_backend_pid()")[0][0].c_str());
   // PostgreSQL itself gives up after ten seconds.
-  const auto patient = client.call("GetSettings", kRead);
+  const auto patient = client.call("GetSettings", Json::object({{"key", key_json("b")}}));
   BOOST_TEST(patient.status == 503);
   BOOST_TEST(patient.code() == "unavailable");
   holder.exec("COMMIT");

@@ -262,7 +262,7 @@ std::string offered(const std::vector<std::string>& words) {
 }
 
 BOOST_AUTO_TEST_CASE(of_bash_offers_commands_options_and_settings) {
-  BOOST_TEST(offered({"re"}) == "revert rebuild\n");
+  BOOST_TEST(offered({"re"}) == "reject revert revoke rebuild restore\n");
   BOOST_TEST(offered({"inh"}) == "inherit\n");
   BOOST_TEST(offered({"get", "--d"}) == "--domain\n");
   BOOST_TEST(offered({"get", "-o", ""}) == "table json yaml\n");
@@ -323,7 +323,7 @@ BOOST_AUTO_TEST_CASE(of_zsh_offers_the_same) {
   const struct {
     const char *line, *offers;
   } rows[] = {
-      {"writ re", "revert rebuild"},
+      {"writ re", "reject revert revoke rebuild restore"},
       {"writ inh", "inherit"},
       {"writ get --d", "--domain"},
       {"writ get -o ", "table json yaml"},

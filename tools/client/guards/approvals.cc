@@ -115,6 +115,9 @@ int send_review(const ApprovalOptions& options) {
   const auto response = connect(options)->call<gv::ReviewProposalResponse>(request);
   if (options.output != Output::kTable)
     print_message(response, options.output);
+  else if (response.proposal().state() == gv::PROPOSAL_STATE_APPLIED)
+    std::cout << "proposal " << options.number << ": applied; its last change is at position "
+              << response.position() - 1 << "\n";
   else
     std::cout << "proposal " << options.number << ": " << proposal_state_text(response.proposal())
               << "; position " << response.position() << "\n";

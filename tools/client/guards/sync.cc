@@ -151,18 +151,27 @@ void print_fenced(const ScopeDiffs& diffs) {
   std::cout << "```\n";
 }
 
-void print_plan(const SetPreview& preview, bool markdown) {
+std::string pasteable_path(const std::string& text) {
+  if (text.find_first_of(" \t'\"$`\\;&|<>(){}[]*?#~!") == std::string::npos) return printable(text);
+  std::string word = "'";
+  for (const char c : printable(text)) word += c == '\'' ? std::string("'\\''") : std::string(1, c);
+  return word + "'";
+}
+
+void print_plan(const SetPreview& preview, const SyncOptions& options) {
   const gv::ApplyChangesResponse& plan = preview.response;
   if (plan.diffs().empty()) {
     std::cout << "nothing to change at position " << plan.position() << "\n";
     return;
   }
   const std::string count = count_of_scopes(static_cast<std::uint64_t>(plan.diffs_size()));
-  if (!markdown) {
+  const std::string command = "writ sync " + pasteable_path(options.directory) +
+                              scope_flags(options.key()) + (options.prune ? " --prune" : "") +
+                              " --base " + std::to_string(plan.position());
+  if (!options.markdown) {
     print_diffs(plan.diffs());
     print_effects(preview);
-    std::cout << count << " to change; apply exactly this with `writ sync --base "
-              << plan.position() << "`\n";
+    std::cout << count << " to change; apply exactly this with `" << command << "`\n";
     return;
   }
   std::cout << "### Settings: " << count << " to change\n\n";
@@ -171,7 +180,7 @@ void print_plan(const SetPreview& preview, bool markdown) {
   std::cout << "\nEffective values change at " << count_of_scopes(preview.affected)
             << (is_cut ? ". The first are:\n\n" : ".\n\n");
   if (preview.affected > 0) print_fenced(plan.effects());
-  std::cout << "\nApply exactly this with `writ sync --base " << plan.position() << "`.\n";
+  std::cout << "\nApply exactly this with `" << command << "`.\n";
 }
 
 int plan_directory(const SyncOptions& options) {
@@ -179,7 +188,7 @@ int plan_directory(const SyncOptions& options) {
   const DirectoryChanges changes(*api, options);
   const SetPreview preview = changes.located(
       [&] { return preview_change_set(*api, changes.request, options.output, changes.position); });
-  if (options.output == Output::kTable) print_plan(preview, options.markdown);
+  if (options.output == Output::kTable) print_plan(preview, options);
   warn_if_blocked(preview.response.blocked());
   return preview.response.diffs().empty() ? kSuccess : kExitDiffers;
 }
