@@ -161,7 +161,7 @@ class Documents(unittest.TestCase):
     def test_options_in_the_documents_exist(self):
         """Also of commands within a sentence."""
         for document in documents():
-            for command, options in re.findall(r"(?<![\w/])writ (?!writ )((?:token |flyte )?[a-z][a-z-]+)\b([^`|;&\n]*)", document.read_text()):
+            for command, options in re.findall(r"(?<![\w/])writ (?!writ )((?:token |flyte |exception )?[a-z][a-z-]+)\b([^`|;&\n]*)", document.read_text()):
                 for option in re.findall(r" (--?[a-z][a-z-]*)", options):
                     self.assertRegex(self.help_of(command), rf"(?m)^ .*{option}\b", f"{document}: writ {command}{options}")
 
