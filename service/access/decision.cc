@@ -22,11 +22,14 @@ class AccessDecision {
   AccessDecision(const Caller& caller, Reader& reader, bool approved)
       : caller_(caller), reader_(reader), approved_(approved) {}
 
-  Events grant(const identity::v1::GrantRoleRequest& request) const {
-    require_admin(request.scope());
+  Events grant(const identity::v1::GrantRoleRequest& request, const std::string& credential) const {
+    require_grantor(request.scope());
     Principal principal = read_principal(reader_, request.principal());
     if (principal.id().starts_with(kMachinePrincipal) && !has_token(principal))
       no_such_token(principal.name());
+    if (approved_ && principal.token().id() != credential)
+      throw ConnectError(Code::kFailedPrecondition, "the token " + principal.name() +
+                                                        " was replaced; propose the grant again");
     require_instance(principal);
     if (!add_grant(&principal, request.role(), request.scope())) return {};
     return {principal_event(kRoleGranted, principal)};
@@ -52,7 +55,7 @@ class AccessDecision {
     principal.set_id(kMachinePrincipal + request.name());
     principal.set_name(request.name());
     for (const std::string& scope : request.scopes()) {
-      require_admin(scope);
+      require_grantor(scope);
       add_grant(&principal, request.role(), scope);
     }
     identity::v1::Credential& token = *principal.mutable_token();
@@ -114,6 +117,10 @@ class AccessDecision {
     if (!caller_.may(Role::kAdmin, RoleScope::parse(scope))) deny(scope);
   }
 
+  void require_grantor(const std::string& scope) const {
+    if (!approved_ || !caller_.may(Role::kEditor, RoleScope::parse(scope))) require_admin(scope);
+  }
+
   /// Another plugin instance has other objects in the same namespaces.
   void require_instance(const Principal& principal) const {
     if (principal.has_token() && principal.token().instance() != caller_.instance)
@@ -121,11 +128,7 @@ class AccessDecision {
   }
 
   bool add_grant(Principal* principal, const std::string& role, const std::string& scope) const {
-    if (const auto held = find_grant(principal, role, scope);
-        held != principal->mutable_grants()->end()) {
-      if (held->approved() || !approved_) return false;
-      principal->mutable_grants()->erase(held);
-    }
+    if (find_grant(principal, role, scope) != principal->mutable_grants()->end()) return false;
     if (principal->grants_size() >= kMaxGrantsPerPrincipal)
       throw ConnectError(
           Code::kFailedPrecondition,
@@ -161,7 +164,7 @@ class AccessDecision {
 std::vector<NewEvent> decide_access(const identity::v1::AccessChange& change, const Caller& caller,
                                     Reader& reader, bool approved) {
   const AccessDecision decision(caller, reader, approved);
-  if (change.has_grant()) return decision.grant(change.grant());
+  if (change.has_grant()) return decision.grant(change.grant(), change.credential());
   if (change.has_revoke()) return decision.revoke(change.revoke());
   if (change.has_create_token())
     return decision.create_token(change.create_token(), change.secret_sha256());

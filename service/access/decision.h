@@ -10,8 +10,9 @@ namespace writ {
 
 inline constexpr int kMaxGrantsPerPrincipal = 1000;
 
-/// The events of a validated change by `caller`; none if it changes nothing. `approved` marks new
-/// grants as applied by a proposal. Throws ConnectError, also if the caller lacks the right.
+/// The events of a validated change by `caller`; none if it changes nothing. With `approved`, the
+/// caller is a proposer, who need only be an editor: the approvers must be admins. Throws
+/// ConnectError, also if the caller lacks the right.
 std::vector<NewEvent> decide_access(const identity::v1::AccessChange& change, const Caller& caller,
                                     Reader& reader, bool approved = false);
 

@@ -7,6 +7,7 @@
 #include "flyteidl2/settings/settings_service.pb.h"
 #include "schema/resources/names.h"
 #include "schema/settings/validate.h"
+#include "service/http/message/head.h"
 
 namespace writ {
 namespace {
@@ -108,7 +109,7 @@ std::map<std::string, std::string> Caller::attribution() const {
 }
 
 bool same_person(const Caller& one, const Caller& other) {
-  return one.person == other.person || one.person_name == other.person_name;
+  return one.person == other.person || equals_ignore_case(one.person_name, other.person_name);
 }
 
 Caller anonymous_caller() { return {"anonymous", {{Role::kAdmin, RoleScope::everywhere()}}}; }

@@ -106,6 +106,22 @@ test('an admin grants, issues and revokes, and sees the past', async () => {
   assert.equal(await row.getByRole('button').count(), 0);
 });
 
+test('a grant on a protected scope leads to a proposal', async () => {
+  writ(process.env.WRIT_TOKEN, 'protect', '-d', 'production', '-p', 'bank', '--approvals', '1', '-m', 'audited');
+  const {page} = await signIn('ann', 'access?scope=production/bank');
+  const dialog = page.getByRole('dialog');
+  await press(page, 'Grant a role');
+  await dialog.getByLabel('Name', {exact: true}).fill('tellers');
+  await press(dialog, 'Grant');
+  await dialog.getByText(/needs approval/).waitFor();
+  await dialog.getByLabel('Reason').fill('new tellers');
+  await press(dialog, 'Grant');
+  await page.getByRole('link', {name: /waits for approval/}).waitFor();
+  assert.match(writ(process.env.WRIT_TOKEN, 'proposals'), /new tellers/);
+  assert.doesNotMatch(writ(process.env.WRIT_TOKEN, 'grants'), /tellers/);
+  writ(process.env.WRIT_TOKEN, 'unprotect', '-d', 'production', '-p', 'bank', '--emergency', '-m', 'done');
+});
+
 test('writ login is confirmed in the browser', async (context) => {
   const login = spawn(program, ['login'], {env: {...process.env, WRIT_TOKEN: ''}});
   context.after(() => login.kill());

@@ -110,6 +110,10 @@ void add_create_options(CLI::App& create, TokenCommand& options) {
       ->excludes("--url");
   create.add_flag("--person", options.person, "It belongs to a person, who may approve proposals")
       ->excludes("--url");
+  create
+      .add_flag("--propose", options.remote.propose,
+                "Ask an admin for approval, as a protected scope requires")
+      ->needs("--url");
 }
 
 /// Whether a service or a token was ever in the directory.
@@ -146,6 +150,7 @@ identity::v1::CreateTokenRequest token_request(const TokenCommand& options) {
   if (!options.expires_in.empty())
     *request.mutable_expires() = to_proto(now() + *parse_typed_duration(options.expires_in));
   request.set_instance(options.instance);
+  request.set_propose(options.remote.propose);
   return request;
 }
 

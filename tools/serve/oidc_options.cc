@@ -4,6 +4,7 @@
 #include <algorithm>
 #include <fstream>
 
+#include "schema/text/encoding.h"
 #include "service/oidc/claims.h"
 #include "service/oidc/oauth.h"
 #include "service/outbound/http_client.h"
@@ -33,7 +34,7 @@ std::string read_client_secret(const std::string& path) {
   std::string secret(kMaxSecretBytes + 1, '\0');
   secret.resize(static_cast<std::size_t>(in.read(secret.data(), kMaxSecretBytes + 1).gcount()));
   const bool too_long = secret.size() > kMaxSecretBytes;
-  if (secret.starts_with("\xEF\xBB\xBF")) secret.erase(0, 3);
+  secret = decode_text_file(secret);
   secret.erase(secret.find_last_not_of(kSpace) + 1).erase(0, secret.find_first_not_of(kSpace));
   if (too_long || secret.empty() ||
       std::ranges::any_of(secret, [](unsigned char c) { return c < ' ' || c > '~'; }))

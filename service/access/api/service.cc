@@ -1,9 +1,11 @@
 #include "service/access/api/service.h"
 
+#include "service/access/api/approval.h"
 #include "service/access/api/list.h"
 #include "service/access/kind.h"
 #include "service/access/requests.h"
 #include "service/api/requests.h"
+#include "service/identity/method_access.h"
 
 namespace writ {
 namespace {
@@ -16,7 +18,12 @@ identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
         Code::kFailedPrecondition,
         "this server runs without authentication; create the first admin on its host: `writ token "
         "create --data-dir DIR --name me --role admin --scope '*'`");
+  const bool propose = change.grant().propose() || change.create_token().propose();
+  if (!propose && !context.caller.may_anywhere(Role::kAdmin))
+    require_role(context, Role::kAdmin, RoleScope::everywhere(),
+                 "the scope concerned, or --propose");
   AccessCommand access;
+  access.check_protection = require_unprotected;
   access.caller = context.caller;
   access.issuer = sources.authenticator.options().oidc.issuer;
   validate_access_change(&change, context.caller, access.issuer);
@@ -37,6 +44,10 @@ identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
   if (change.has_create_token()) {
     response.set_secret(new_secret());
     change.set_secret_sha256(hex(secret_hash(response.secret())));
+  }
+  if (propose) {
+    response.set_proposal(propose_access(sources, context, std::move(change)));
+    return response;
   }
   access.in_file = sources.file.unrecorded();
   access.changes = {change};

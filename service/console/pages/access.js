@@ -1,6 +1,6 @@
 // Who has or had which role and who granted it, with forms for admins.
 
-import {refresh} from './address.js';
+import {refresh, to} from './address.js';
 import {call} from './api.js';
 import {coded, h} from './dom.js';
 import {notice} from './notice.js';
@@ -52,6 +52,10 @@ function ask(title, verb, fields, submit) {
       refresh();
     } catch (error) {
       wrong.textContent = /** @type {Error} */ (error).message;
+      if (wrong.textContent.includes('--propose')) {
+        form.elements.propose.checked = true;
+        wrong.textContent = words.needsApproval;
+      }
       send.disabled = false;
     }
   });
@@ -62,28 +66,30 @@ function ask(title, verb, fields, submit) {
 /** @param {string} method @param {object} request @param {string} reason */
 async function change(method, request, reason) {
   const response = await call(SERVICE + method, request, undefined, reason);
-  notice(response.position ? words.recorded(response.position) : words.unchanged);
+  if (response.proposal) notice(h('a', {href: to(`proposals/${response.proposal}`)}, words.proposed(response.proposal)));
+  else notice(response.position ? words.recorded(response.position) : words.unchanged);
   return response;
 }
 
 /** @param {string} scope */
 const grantFields = (scope) => [field('name', words.name, {required: true}), field('given', words.role, {}, ...roleOptions()),
-  field('on', texts.scope, {required: true, value: scope}), h('p', {class: 'hint'}, coded(words.scopeForms))];
+  field('on', texts.scope, {required: true, value: scope}), h('p', {class: 'hint'}, coded(words.scopeForms)),
+  h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'propose'}), words.propose)];
 
 /** @param {string} scope */
 function askToGrant(scope) {
   const kinds = Object.entries(words.kinds).map(([value, label]) => h('option', {value}, label));
-  ask(words.grantRole, words.grant, [field('kind', words.kind, {}, ...kinds), ...grantFields(scope)], async ({kind, name, given, on, reason}) => {
-    await change('GrantRole', {principal: `${kind}:${name}`, role: given, scope: on}, reason);
+  ask(words.grantRole, words.grant, [field('kind', words.kind, {}, ...kinds), ...grantFields(scope)], async ({kind, name, given, on, propose, reason}) => {
+    await change('GrantRole', {principal: `${kind}:${name}`, role: given, scope: on, propose: Boolean(propose)}, reason);
   });
 }
 
 /** @param {string} scope */
 function askForToken(scope) {
   const lifetime = field('days', words.days, {type: 'number', min: 1, max: 36500, value: 90});
-  ask(words.createToken, words.create, [...grantFields(scope), lifetime], async ({name, given, on, days, reason}) => {
+  ask(words.createToken, words.create, [...grantFields(scope), lifetime], async ({name, given, on, days, propose, reason}) => {
     const expires = days ? new Date(Date.now() + Number(days) * 86400e3).toISOString() : undefined;
-    const {secret} = await change('CreateToken', {name, role: given, scopes: [on], expires}, reason);
+    const {secret} = await change('CreateToken', {name, role: given, scopes: [on], expires, propose: Boolean(propose)}, reason);
     return commandBox(words.secretOnce, secret);
   });
 }
@@ -142,7 +148,7 @@ export async function access({signal, params, at, me}) {
   return {title: words.title, content: [
     title,
     searchForm(texts.filters, read, field('scope', texts.scope, {value: scope}), field('role', words.leastRole, {}, ...roleOptions(request.role))),
-    administered.length > 0 && h('p', {class: 'choices'},
+    !at && scopesWith(me, 'editor').length > 0 && h('p', {class: 'choices'},
         h('button', {type: 'button', class: 'primary', onclick: () => askToGrant(scope)}, words.grantRole),
         h('button', {type: 'button', onclick: () => askForToken(scope)}, words.createToken)),
     list,

@@ -61,6 +61,9 @@ int send_access_change(const GrantOptions& options, const google::protobuf::Mess
   const auto response = connect(options)->call<identity::v1::ChangeAccessResponse>(request);
   if (options.output != Output::kTable)
     print_message(response, options.output);
+  else if (response.proposal() > 0)
+    std::cout << "proposal " << response.proposal() << " waits for approval: writ approve "
+              << response.proposal() << '\n';
   else if (response.position() == 0)
     std::cout << "already " << printable(done) << '\n';
   else
@@ -70,6 +73,7 @@ int send_access_change(const GrantOptions& options, const google::protobuf::Mess
 
 int grant_role(const GrantOptions& options) {
   identity::v1::GrantRoleRequest request;
+  request.set_propose(options.propose);
   request.set_principal(options.principal());
   request.set_role(options.role);
   request.set_scope(options.scope_or_all());
@@ -198,6 +202,8 @@ void add_grants(CommandSet& commands) {
       commands, "grant", "Give a role to a group, a person or a machine", options, grant_role);
   add_role_and_scope(grant, *options, "role", roles)->required();
   add_principal_options(grant, *options);
+  grant.add_flag("--propose", options->propose,
+                 "Ask an admin for approval, as a protected scope requires");
   grant.footer(kGrantNotes);
 
   CLI::App& revoke =

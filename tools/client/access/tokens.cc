@@ -14,8 +14,12 @@ int create_token_at_server(const ClientOptions& options,
                            const identity::v1::CreateTokenRequest& request) {
   const auto response = connect(options)->call<identity::v1::ChangeAccessResponse>(request);
   std::cout << response.secret() << std::endl;
-  std::cerr << "writ: " << request.name() << " is " << request.role() << " now, at position "
-            << response.position() << "; the secret is shown only this once\n";
+  if (response.proposal() > 0)
+    std::cerr << "writ: the secret is shown only this once, and works after: writ approve "
+              << response.proposal() << '\n';
+  else
+    std::cerr << "writ: " << request.name() << " is " << request.role() << " now, at position "
+              << response.position() << "; the secret is shown only this once\n";
   return kSuccess;
 }
 
