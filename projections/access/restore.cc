@@ -9,6 +9,7 @@ namespace {
 constexpr char kRestoreEvents[] = R"sql(
   SELECT type = 'access.confirmed', max(position), (extract(epoch FROM max(recorded_at)) * 1000000)::bigint
   FROM events WHERE stream IN ('log', $1) AND type IN ('log.accepted', 'access.suspended', 'access.confirmed')
+    AND ($2::bigint = 0 OR position <= $2::bigint)
   GROUP BY 1)sql";
 
 RestoreState restore_state_of(const LookupRows& rows) {
@@ -24,12 +25,13 @@ RestoreState restore_state_of(const LookupRows& rows) {
 
 }  // namespace
 
-RestoreState read_restore_state(Connection& connection) {
-  return restore_state_of(look_up(connection, kRestoreEvents, {kAccessStream}));
+RestoreState read_restore_state(Connection& connection, Position at) {
+  return restore_state_of(
+      look_up(connection, kRestoreEvents, {kAccessStream, std::to_string(at.value)}));
 }
 
 RestoreState read_restore_state(Reader& reader) {
-  return restore_state_of(reader.query(kRestoreEvents, {kAccessStream}));
+  return restore_state_of(reader.query(kRestoreEvents, {kAccessStream, "0"}));
 }
 
 }  // namespace writ

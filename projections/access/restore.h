@@ -19,7 +19,8 @@ struct RestoreState {
   bool pending() const { return restored > confirmed; }
 };
 
-RestoreState read_restore_state(Connection& connection);
+/// As of the position `at`; 0 is now.
+RestoreState read_restore_state(Connection& connection, Position at = {});
 /// The same inside a decision. Runs a query, and so takes the head lock.
 RestoreState read_restore_state(Reader& reader);
 

@@ -64,6 +64,7 @@ class AccessDecision {
     *token.mutable_created() = to_proto(reader_.now());
     if (request.has_expires()) *token.mutable_expires() = request.expires();
     token.set_instance(request.instance());
+    token.set_created_by(caller_.name);
     token.set_issuer(caller_.person);
     token.set_issuer_name(caller_.person_name);
     require_instance(principal);

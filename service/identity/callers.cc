@@ -28,7 +28,8 @@ void check_not_expired(const Caller& caller) {
 }
 
 [[noreturn]] void reject_without_role(const Caller& caller, const OidcIdentity& identity) {
-  std::string text = caller.name + " (subject " + quote(identity.subject) + ") has no role: ";
+  std::string text =
+      "the user " + caller.name + " (subject " + quote(identity.subject) + ") has no role: ";
   if (!identity.groups_warning.empty())
     throw ConnectError(Code::kPermissionDenied, text + identity.groups_warning);
   text += "ask an admin to run `writ grant`. The JWT's groups are [";
@@ -92,7 +93,8 @@ Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
   const auto add = [&](const AccessDirectory::Entry& entry) {
     if (!entry) return;
     if (entry->signs_out(caller))
-      throw ConnectError(Code::kUnauthenticated, "the JWT was revoked by an admin; sign in again");
+      throw ConnectError(Code::kUnauthenticated,
+                         "the JWT was revoked by an admin; sign in again in a minute");
     caller.grants.insert(caller.grants.end(), entry->caller.grants.begin(),
                          entry->caller.grants.end());
   };

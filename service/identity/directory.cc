@@ -92,6 +92,14 @@ std::vector<std::string> AccessDirectory::tokens_of_file(const std::string& file
   return ids;
 }
 
+bool AccessDirectory::has_permanent_admin() {
+  const std::scoped_lock lock(mutex_);
+  return std::ranges::any_of(by_id_, [](const auto& one) {
+    const Caller& caller = one.second->caller;
+    return !caller.expires && caller.may(Role::kAdmin, RoleScope::everywhere());
+  });
+}
+
 void AccessDirectory::follow(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
   wake_.wait(lock, stop, [this] { return wanted_; });
@@ -133,7 +141,7 @@ void AccessDirectory::follow(const std::stop_token& stop) {
 }
 
 void AccessDirectory::load(Connection& connection, const LogProgress& progress) {
-  const RestoreState restore = read_restore_state(connection);
+  const RestoreState restore = read_restore_state(connection, progress.head.position);
   if (!progress.continues && first_.value > 0 &&
       last_operator_action(restore) <= last_operator_action(restore_))
     throw LogReplaced();
@@ -145,14 +153,11 @@ void AccessDirectory::load(Connection& connection, const LogProgress& progress) 
                           });
   if (!progress.continues || (first_.value == 0 && !changed.empty()))
     first_ = first_principal_position(connection);
-  const bool was_pending = restore_.pending() || restore.restored != restore_.restored;
   mark_ = progress.head;
   restore_ = restore;
 
   Status status{first_.value > 0};
-  // A confirmation beyond the head may come with revocations that are not loaded yet.
-  const bool pending = restore.pending() || (was_pending && restore.confirmed > mark_.position);
-  if (status.recorded && pending && first_ < restore.restored)
+  if (status.recorded && restore.pending() && first_ < restore.restored)
     status.suspended = restore.restored_at;
 
   const std::scoped_lock lock(mutex_);

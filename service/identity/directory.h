@@ -56,6 +56,8 @@ class AccessDirectory {
   std::vector<Entry> find_groups(const std::vector<std::string>& names);
   /// The ids of the unrevoked tokens that were recorded from this file.
   std::vector<std::string> tokens_of_file(const std::string& file);
+  /// Whether somebody is admin on `*` without an expiry.
+  bool has_permanent_admin();
 
  private:
   using Clock = std::chrono::steady_clock;

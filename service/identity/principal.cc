@@ -33,8 +33,7 @@ PrincipalRights::PrincipalRights(const identity::v1::Principal& principal) {
     const auto role = parse_role(grant.role());
     if (!role)
       throw std::invalid_argument(principal.id() + " has the unknown role " + grant.role());
-    const Timestamp since = from_file ? Timestamp() : from_proto(grant.granted_at(), "granted_at");
-    caller.grants.push_back({*role, RoleScope::parse(grant.scope()), since, grant.approved()});
+    caller.grants.push_back({*role, RoleScope::parse(grant.scope())});
   }
   if (principal.has_signed_out()) signed_out = from_proto(principal.signed_out(), "signed_out");
   caller.is_person = !principal.has_token() || principal.token().person();

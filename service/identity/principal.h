@@ -4,6 +4,7 @@
 #include <string>
 #include <string_view>
 
+#include "service/oidc/claims.h"
 #include "service/rpc/caller.h"
 
 namespace writ {
@@ -40,8 +41,10 @@ struct PrincipalRights {
   bool valid_at(Timestamp time) const {
     return !revoked && (!caller.expires || *caller.expires > time);
   }
-  /// Whether this principal was signed out after the JWT of `person` was issued.
-  bool signs_out(const Caller& person) const { return signed_out && person.issued <= signed_out; }
+  /// Whether this principal may have been signed out after the JWT of `person` was issued.
+  bool signs_out(const Caller& person) const {
+    return signed_out && person.issued <= *signed_out + kMaxIssuerSkew;
+  }
 };
 
 }  // namespace writ

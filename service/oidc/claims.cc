@@ -108,8 +108,9 @@ void check_validity(const OidcIdentity& identity, Timestamp now) {
   if (identity.expires <= now)
     reject_jwt("expired at " + format_timestamp(identity.expires).substr(0, 19) +
                "Z; sign in again");
-  if (identity.not_before > now + std::chrono::minutes(1))
-    reject_jwt("is not valid before " + format_timestamp(identity.not_before).substr(0, 19) +
+  if (const Timestamp start = std::max(identity.not_before, identity.issued);
+      start > now + kMaxIssuerSkew)
+    reject_jwt("is not valid before " + format_timestamp(start).substr(0, 19) +
                "Z; check the clocks");
 }
 

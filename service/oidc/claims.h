@@ -1,5 +1,6 @@
 #pragma once
 
+#include <chrono>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -9,6 +10,9 @@
 #include "service/oidc/options.h"
 
 namespace writ {
+
+/// How far the provider's clock may run ahead.
+inline constexpr std::chrono::minutes kMaxIssuerSkew{1};
 
 /// What a JWT says about its holder.
 struct OidcIdentity {
@@ -27,7 +31,7 @@ bool is_claim_name(std::string_view name);
 
 /// Checks the issuer, the audience and the form of the other claims.
 OidcIdentity read_claims(const JsonValue& claims, const OidcOptions& options);
-/// Checks `exp` exactly, and `nbf` with a minute of leeway for clock skew.
+/// Checks `exp` exactly, and `nbf` and `iat` with leeway for clock skew.
 void check_validity(const OidcIdentity& identity, Timestamp now);
 
 }  // namespace writ

@@ -56,8 +56,6 @@ class RoleScope {
 struct Grant {
   Role role = Role::kViewer;
   RoleScope scope;
-  Timestamp since = {};   ///< When it was recorded. The epoch if it comes from the token file.
-  bool approved = false;  ///< It was applied by an approved proposal.
 };
 
 /// The sender of a request. By default a caller without rights.

@@ -91,6 +91,15 @@ class Grants(Installation):
         self.assertEqual(self.changes(), before)
         child = self.who(self.issue("child", "admin", "production/recsys", token=lead))
         self.assertEqual((child["issuedBy"], child["expires"]), ("root", self.who(lead)["expires"]))
+        self.assertRegex(self.writ("token", "list", "--url", self.server.url), r"child .* lead \(for root\)")
+
+    def test_likely_mistakes_get_a_warning(self):
+        brief = self.issue("brief", "admin", "*", "--expires-in", "1h")
+        for method, request, warning in (("RevokeRole", {"principal": "user:typo", "all": True}, "check the spelling"),
+                                         ("CreateToken", {"name": "ci", "role": "viewer", "scopes": ["*"]}, "expires with yours"),
+                                         ("RevokeToken", {"name": "root"}, "a token that expires")):
+            self.assertIn(warning, send(self.server, ACCESS + method, brief, request).headers["Warning"])
+        self.assertIn("--principal", self.writ("grant", "viewer", "--group", "group:ml", token=brief, status=2))
 
     def test_roles_on_different_scopes_do_not_combine(self):
         for domain in ("production", "staging"):
@@ -292,6 +301,8 @@ class Restores(Installation):
         self.assert_refused(token, 403, "suspended")
         self.writ(*command)
         self.eventually(lambda: self.accepts(token))
+        lists = [self.call(ACCESS + "ListPrincipals", {"at": {"position": one["position"]}}) for one in self.changes()[-3:]]
+        self.assertEqual([one.get("suspended", False) for one in lists], [False, True, False])
 
     def test_a_running_server_does_not_follow_a_log_that_lost_a_revocation(self):
         self.serve()

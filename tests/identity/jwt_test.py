@@ -56,6 +56,7 @@ class Tokens(WithIssuer):
         for cause, token in (
                 ("expired at", self.jwt(exp=now - 1)), ("no expiry", self.jwt(exp=None)), ("exp must be", self.jwt(exp=1e30)),
                 ("exp must be", self.jwt(exp="never")), ("not valid before", self.jwt(nbf=now + 600)),
+                ("not valid before", self.jwt(iat=now + 600)),
                 ("from the issuer", self.jwt(iss=self.issuer.url + "/")), ("for the audience", self.jwt(aud="other")),
                 ("for the audience", self.jwt(aud="")), ("no audience", self.jwt(aud=None)), ("subject", self.jwt(sub=None)),
                 ('algorithm "none"', f"{b64({'alg': 'none'})}.{claims}."),
@@ -82,6 +83,8 @@ class Tokens(WithIssuer):
         self.assertEqual([one["role"] for one in self.who(self.jwt(email="renamed@example.com"))["roles"]], ["admin", "editor"])
         self.assertEqual(self.who(self.issue("bot", "editor", "staging", token=self.jwt()))["issuedBy"], "ann@example.com")
         self.assertNotEqual(self.who(self.jwt(email="anonymous"))["name"], "anonymous")
+        self.writ("set", "-d", "staging", "run.default_queue=fast", token=self.jwt(email="root"))
+        self.assertIn("#auth0|ann", self.writ("log", "-d", "staging"))
 
     def test_other_claims_and_a_proxy(self):
         self.file_token("proxied", "viewer", "*", "--behind-proxy")
@@ -94,8 +97,8 @@ class Tokens(WithIssuer):
     def test_watches_end_with_expiry_sign_out_and_the_grant(self):
         self.start()
         for claims, command, cause in (({"exp": time.time() + 4}, ("whoami",), b"expired"),
-                                       ({}, ("revoke", "--all", "--user", "ann@example.com"), b"revoked by an admin"),
-                                       ({"iat": time.time() + 600}, ("revoke", "editor", "--group", "ml"), b"has no role")):
+                                       ({"iat": time.time() + 45}, ("revoke", "--all", "--user", "ann@example.com"), b"revoked"),
+                                       ({"person": "bob"}, ("revoke", "editor", "--group", "ml"), b"has no role")):
             with opened(self.server, AUDIT + "WatchChanges", self.jwt(**claims), frame({})) as watch:
                 self.assertEqual(watch.read(1), b"\0", "a message, not the end")
                 self.writ(*command)

@@ -86,9 +86,11 @@ void ChangeTable::add(const audit::v1::Change& change) {
                     Colour::kDim});
   if (what.empty() && !change.has_key()) what.push_back(printable(change.type()));
   if (what.empty()) what.push_back({"(changed nothing)", Colour::kDim});
+  const bool may_pass_for_token =
+      !change.detail().contains("credential") && change.actor().find('@') == std::string::npos;
   for (const auto& [name, value] :
        std::map<std::string, std::string>(change.detail().begin(), change.detail().end()))
-    if (name != "principal")
+    if (name != "principal" || may_pass_for_token)
       what.push_back({printable(name) + ": " + printable(value), Colour::kDim});
   if (!change.reason().empty()) what.push_back({quote(change.reason()), Colour::kBold});
   const std::string about =

@@ -39,7 +39,9 @@ int report_refusal(const Refusal& refusal) {
   for (const std::string& violation : refusal.violations)
     if (violation != refusal.message) std::cerr << "writ: " << printable(violation) << "\n";
   if (refusal.code == "unauthenticated" && refusal.message.find("writ login") == std::string::npos)
-    std::cerr << "writ: WRIT_TOKEN is where the token goes\n";
+    std::cerr << (refusal.message.starts_with("the JWT")
+                      ? "writ: run `writ login`, or put a new JWT in WRIT_TOKEN\n"
+                      : "writ: WRIT_TOKEN is where the token goes\n");
   if (refusal.lacks_reason) std::cerr << "writ: -m TEXT gives the reason\n";
   // If there is no other change, trying again would not help.
   const bool lost = refusal.code != "failed_precondition" || refusal.conflict;

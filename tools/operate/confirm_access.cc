@@ -92,7 +92,9 @@ int confirm_access(const ConfirmAccessOptions& options) {
         },
         "stop it first");
   } catch (const ConnectError& e) {
-    throw client::UsageError(std::string("--revoke: ") + e.what());
+    const std::string why = e.what();  // whose next step needs a token
+    throw client::UsageError("--revoke: " + why.substr(0, why.rfind("; ")) +
+                             "; `writ confirm-access` without -m lists the principals");
   }
   return kSuccess;
 }

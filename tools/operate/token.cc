@@ -92,7 +92,8 @@ void add_create_options(CLI::App& create, TokenCommand& options) {
       ->check(must_parse(RoleScope::parse));
   create
       .add_option("--expires-in", options.expires_in,
-                  "How long it is valid, such as 12h, 90d or 8w; without this, it never expires")
+                  "How long it is valid, such as 12h, 90d or 8w; without this, it never expires, "
+                  "or with --url when your own token does")
       ->type_name("TIME")
       ->check(must_hold(is_token_lifetime,
                         "is not a time from 1s to 100000w, such as 12h, 90d or 8w; months and "

@@ -1,11 +1,11 @@
 #include "service/access/api/approval.h"
 
 #include "events/errors.h"
+#include "projections/settings/guards.h"
 #include "service/access/decision.h"
 #include "service/api/requests.h"
 #include "service/guards/proposals.h"
 #include "service/identity/method_access.h"
-#include "service/settings/protection.h"
 
 namespace writ {
 

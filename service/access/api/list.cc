@@ -86,10 +86,10 @@ identity::v1::ListPrincipalsResponse list_principals(
 
   const Position at = resolve_point(connection, point, ScopeKey(), "at");
   const Position first = first_principal_position(connection);
-  const RestoreState restore = read_restore_state(connection);
+  const RestoreState restore = read_restore_state(connection, at);
   identity::v1::ListPrincipalsResponse response;
   response.set_recorded(first.value > 0 && first <= at);
-  response.set_suspended(first.value > 0 && first < restore.restored && restore.pending());
+  response.set_suspended(response.recorded() && first < restore.restored && restore.pending());
   if (response.recorded()) {
     if (point.has_time()) filter.time = from_proto(point.time(), "at.time");
     if (point.has_position()) filter.time = read_event(connection, at).recorded_at;

@@ -4,11 +4,27 @@
 #include "service/access/api/list.h"
 #include "service/access/kind.h"
 #include "service/access/requests.h"
+#include "service/api/proto_time.h"
 #include "service/api/requests.h"
 #include "service/identity/method_access.h"
 
 namespace writ {
 namespace {
+
+/// Of what is valid, but may not be what the caller meant.
+void warn_about_access(const AccessSources& sources, const RequestContext& context,
+                       const identity::v1::AccessChange& change) {
+  if (change.has_grant() && sources.authenticator.oidc() == nullptr &&
+      !change.grant().principal().starts_with(kMachinePrincipal))
+    context.warn("this grant has no effect until the server runs with --oidc-issuer");
+  if (const auto& token = change.create_token();
+      token.has_expires() && from_proto(token.expires(), "expires") == context.caller.expires)
+    context.warn("the token expires with yours, at " + format_timestamp(*context.caller.expires));
+  if (!change.revoke().all()) return;
+  if (const auto known = sources.directory.find(change.revoke().principal());
+      !known || known->caller.grants.empty())
+    context.warn(change.revoke().principal() + " had no direct grants; check the spelling");
+}
 
 identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
                                                  const RequestContext& context,
@@ -28,9 +44,7 @@ identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
   access.issuer = sources.authenticator.options().oidc.issuer;
   validate_access_change(&change, context.caller, access.issuer);
   check_reason(context);
-  if (change.has_grant() && access.issuer.empty() &&
-      !change.grant().principal().starts_with(kMachinePrincipal))
-    context.warn("this grant has no effect until the server runs with --oidc-issuer");
+  warn_about_access(sources, context, change);
 
   Command command;
   command.reason = context.reason;
@@ -57,6 +71,11 @@ identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
                        "an earlier attempt created the token " + change.create_token().name() +
                            ", and its secret is not stored; revoke it and create it again");
   sources.directory.catch_up();
+  if ((change.has_revoke() || change.has_revoke_token()) &&
+      context.caller.may(Role::kAdmin, RoleScope::everywhere()) &&
+      !sources.directory.has_permanent_admin())
+    context.warn(
+        "every remaining admin on * is a token that expires; see `writ token list --url URL`");
   if (!accepted.events.empty())
     response.set_position(static_cast<std::uint64_t>(accepted.events.back().position.value));
   return response;

@@ -96,8 +96,9 @@ int revoke_role(const GrantOptions& options) {
   if (options.all && !request.principal().starts_with("group:") &&
       !request.principal().starts_with("machine:"))
     std::cerr
-        << "writ: their present JWTs are refused. A new JWT has their groups' roles again, so also "
-           "remove them at the provider. Tokens that they issued stay valid: see `writ grants`\n";
+        << "writ: JWTs issued until a minute from now are refused. A later one has their groups' "
+           "roles again, so also disable them at the provider. Grants by --user and by --subject "
+           "are separate, and tokens that they issued stay valid: see `writ grants`\n";
   return kSuccess;
 }
 
@@ -121,7 +122,8 @@ int list_grants(const GrantOptions& options) {
     std::cerr << "writ: this is the server's token file; `writ token record` starts keeping access "
                  "in the log\n";
   if (list.suspended())
-    std::cerr << "writ: access is suspended after a restore; see `writ confirm-access`\n";
+    std::cerr << "writ: access " << (past ? "was" : "is")
+              << " suspended after a restore; see `writ confirm-access`\n";
   if (list.erased() > 0)
     std::cerr << "writ: warning: the list may be incomplete; erased principals: " << list.erased()
               << '\n';
@@ -148,6 +150,9 @@ void add_principal_options(CLI::App& command, GrantOptions& options) {
         .add_option_function<std::string>(
             flag,
             [&options, prefix](const std::string& name) {
+              if (!prefix.empty() && name.starts_with(prefix))
+                throw CLI::ValidationError(name,
+                                           "this is a principal's id; pass it as --principal");
               options.principals.push_back(prefix + name);
             },
             about)

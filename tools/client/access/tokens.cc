@@ -38,9 +38,11 @@ int list_tokens_at_server(const ClientOptions& options) {
     if (token.has_expires())
       expires = time_text(token.expires()).substr(0, 20) +
                 (token.expires().seconds() <= std::time(nullptr) ? " (expired)" : "");
+    std::string issuer = token.file().empty() ? token.created_by() : token.file();
+    if (token.created_by() != token.issuer_name()) issuer += " (for " + token.issuer_name() + ")";
     table.add({printable(one.name()), printable(token.id()),
                printable(roles.empty() ? "none" : roles), expires, printable(token.instance()),
-               printable(token.file().empty() ? token.issuer_name() : token.file())});
+               printable(issuer)});
   }
   table.print();
   return kSuccess;
