@@ -45,6 +45,7 @@ JsonValue standard_body(const audit::v1::Change& change, const std::string& link
   for (const audit::v1::LeafChange& leaf : change.leaves()) {
     JsonValue entry = JsonValue::Object{{"path", leaf.path()}};
     if (!leaf.aspect().empty()) entry["aspect"] = leaf.aspect();
+    if (leaf.has_key()) entry["scope"] = scope_text(scope_key(leaf.key()));
     entry["action"] = leaf_action(leaf);
     bytes += json_text(entry).size();
     if (bytes <= kWebhookPathBytes)

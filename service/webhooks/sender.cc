@@ -7,6 +7,7 @@
 #include <utility>
 
 #include "projections/consumer/cursor.h"
+#include "projections/settings/guards.h"
 #include "service/audit/changes.h"
 #include "service/monitoring/request_metrics.h"
 #include "service/webhooks/message.h"
@@ -92,11 +93,27 @@ class WebhookSenders::Sender {
     }
   }
 
+  /// Whoever hears of a change must hear that it is proposed, also as part of a broader set.
+  bool proposes_match(const EventMetadata& event, const audit::v1::Change& proposal) const {
+    EventMetadata applied = event;
+    applied.stream = {};
+    return std::ranges::any_of(proposal.leaves(), [&](const audit::v1::LeafChange& leaf) {
+      audit::v1::Change part;
+      *part.mutable_key() = leaf.has_key() ? leaf.key() : proposal.key();
+      part.add_leaves()->set_path(leaf.path());
+      return matcher_.wants(applied, part, "") && matcher_.keeps(part);
+    });
+  }
+
   /// Nothing if the filter excludes the event.
   std::optional<std::string> body_for(const EventInHistory& one) const {
     if (!webhook_.types.empty() && std::ranges::count(webhook_.types, one.event.type) == 0)
       return std::nullopt;
     ChangeHead head = head_of(kinds_, one.event);
+    if (one.event.stream.value.starts_with(kProposalStreamPrefix)) {
+      const audit::v1::Change proposal = to_change(kinds_, one, head);
+      if (proposes_match(one.event, proposal)) return webhook_body(webhook_, proposal);
+    }
     if (!matcher_.wants(one.event, head.change, head.instance)) return std::nullopt;
     const audit::v1::Change change = to_change(kinds_, one, std::move(head));
     if (!matcher_.keeps(change)) return std::nullopt;

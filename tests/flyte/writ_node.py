@@ -119,8 +119,10 @@ class Node:
     def request(self, path, body=None):
         if time.monotonic() > self._used + 2:
             self._connection.close()  # before the server's idle timeout does
-        self._connection.request("POST" if body else "GET", path, body,
-                                 {"Content-Type": "application/json", "Writ-Reason": "test"})
+        headers = {"Content-Type": "application/json", "Writ-Reason": "test"}
+        if token := self.environment.get("WRIT_TOKEN"):
+            headers["Authorization"] = f"Bearer {token}"
+        self._connection.request("POST" if body else "GET", path, body, headers)
         response = self._connection.getresponse()
         text = response.read().decode()
         self._used = time.monotonic()

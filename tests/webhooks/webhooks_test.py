@@ -79,6 +79,26 @@ class Webhooks(unittest.TestCase):
         until(lambda: sql(self.database, "SELECT count(*) FROM writ.consumers WHERE position = 5") == str(len(cases)))
         self.assertEqual([positions(one) for one in receivers], [expected for _, expected in cases])
 
+    def test_a_proposal_matches_by_what_it_would_change_and_an_emergency_by_its_mark(self):
+        urgent = self.enterContext(Receiver())
+        node = self.serve(self.receiver.entry(filter={"domain": "a", "path": GPU}),
+                          urgent.entry(name="urgent", filter={"emergency": True}))
+        node.stop()
+        for name in ("approver", "proposer"):
+            created = node.cli("token", "create", "--token-file", "tokens", "--name", name, "--role", "admin", "--scope", "*",
+                               "--person")
+        node.environment |= {"WRIT_TOKEN": re.search(r"writ_[\w-]{20,}", created)[0], "WRIT_TOKEN_FILE": "tokens"}
+        node.start()
+        node.change("a", approvals=1)
+        for path in ("run.default_queue", GPU):
+            node.call("writ.guard.v1.GuardService/ApplyChanges", propose=True, changes=[
+                {"key": key("a"), "settings": settings({path: "8"})}, {"key": key("b"), "settings": settings({GPU: "8"})}])
+        proposal = self.receiver.wait_for(1)[0].json["data"]
+        self.assertEqual(proposal["link"], f"https://writ.example/console/proposals/{node.head()}")
+        self.assertEqual(proposal["changes"], [{"scope": scope, "path": GPU, "action": "added"} for scope in "ab"])
+        node.cli("set", "-d", "a", f"{GPU}=4", "--emergency", "-m", "incident")
+        self.assertEqual(urgent.wait_for(1)[0].json["data"]["detail"]["emergency"], "true")
+
     def test_none_is_missing_after_outages_and_a_kill_during_a_delivery(self):
         first = self.serve()
         with self.receiver.outage():
@@ -173,7 +193,7 @@ class Webhooks(unittest.TestCase):
         node = self.enterContext(Node(PROGRAM, self.database, "--webhooks", self.file))
         node.change("production", {GPU: "8"})
         node.change("production", lock=[GPU])
-        lock, = (one.json for one in self.receiver.wait_for(3) if one.json.get("type") == "guard.updated")
+        lock, = (one.json for one in self.receiver.wait_for(4) if one.json.get("type") == "guard.updated")
         shown = json.loads(body)
         self.assertEqual((set(lock), set(lock["data"])), (set(shown), set(shown["data"])))
 

@@ -107,6 +107,7 @@ void read_webhook_filter(const DocumentNode& node, Webhook& webhook) {
              {"project", string_field(filter.project)},
              {"instance", flag_field(filter.instance)},
              {"below", flag_field(filter.below)},
+             {"emergency", flag_field(filter.only_emergency)},
              {"resource", string_field(filter.resource)},
              {"path", string_field(filter.path)},
              {"actor", string_field(filter.actor)},
