@@ -58,7 +58,6 @@ MirrorCursor mirror_cursor_at(Connection& connection, Position position) {
 MirrorSource::MirrorSource(Connection& connection) : connection_(connection) {
   connection_.exec(std::string(kByIndex) + "SET enable_bitmapscan = off");
   connection_.prepare("mirror_events", kMirrorEvents);
-  connection_.prepare("mirror_keys", kMirrorKeys);
   connection_.prepare(
       "mirror_scopes",
       first_bytes(kMirrorScopes,
@@ -115,8 +114,10 @@ std::vector<std::string> MirrorSource::keys(const ScopeRange& range, Position at
                                             bool guards_only) {
   std::vector<std::string> prefixes{std::string(kGuardStreamPrefix)}, found;
   if (!guards_only) prefixes.emplace_back(kSettingsStreamPrefix);
-  for (const pqxx::row& row : connection_.exec_prepared(
-           "mirror_keys", text_array(prefixes), range.after, range.last, at.value, kMirrorPage))
+  // Planned each time: the plan for a small log would fetch every version of each stream.
+  for (const pqxx::row& row : connection_.exec_params(
+           kMirrorKeys, {text_array(prefixes), range.after, range.last, std::to_string(at.value),
+                         std::to_string(kMirrorPage)}))
     found.emplace_back(row[0].c_str());
   return found;
 }

@@ -138,6 +138,7 @@ void MirrorSync::rewrite() {
   source_.continues(stored_.cursor);
   now_ = wall_clock();
   write_range({});
+  table_.finish_reconcile();
   commit(stored_.phase == kMirrorDetaching ? kMirrorDetached : kMirrorActive);
 }
 

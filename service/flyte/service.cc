@@ -72,7 +72,11 @@ void FlyteService::await_mirror(const RequestContext& context, Position position
   const MirrorClock::time_point now = MirrorClock::now();
   const FlyteMirror::Status status =
       mirror_->wait_for(position, timeout_, now + (context.deadline - now) / 2);
-  if (!mirror_has(status, position))
+  if (status.health == MirrorHealth::kNotImported)
+    context.warn(
+        "the change is saved, but has not reached Flyte, whose table is not managed by Writ; run "
+        "`writ flyte import`, or serve without --flyte-database-url");
+  else if (!mirror_has(status, position))
     context.warn("the change is saved, but has not reached Flyte yet; see `writ flyte status`");
   else if (status.state.foreign_rows > 0)
     context.warn(

@@ -2,7 +2,9 @@
 
 #include <algorithm>
 #include <array>
+#include <chrono>
 #include <iostream>
+#include <thread>
 #include <utility>
 
 #include "events/log/command.h"
@@ -24,6 +26,7 @@ namespace {
 namespace idl = flyteidl2::settings;
 
 constexpr std::size_t kImportReasonSuffixBytes = 96;
+constexpr std::chrono::seconds kImportMirrorWait{30};
 
 /// The first paths at which two settings differ; "" if they are equal.
 std::string differing_paths(const idl::Settings& a, const idl::Settings& b) {
@@ -73,7 +76,10 @@ class FlyteImport {
               << (overruled_ == 0 ? "match"
                                   : "change in " + std::to_string(overruled_) + " scope(s)")
               << '\n';
-    if (!has_mirror) std::cout << "next, start `writ serve` with --flyte-database-url\n";
+    if (has_mirror)
+      await_first_write();
+    else
+      std::cout << "next, start `writ serve` with --flyte-database-url\n";
     return kSuccess;
   }
 
@@ -104,6 +110,18 @@ class FlyteImport {
   std::string mirror_state() {
     return api_->call<flyte::v1::GetMirrorStatusResponse>(flyte::v1::GetMirrorStatusRequest())
         .state();
+  }
+
+  void await_first_write() {
+    const auto deadline = std::chrono::steady_clock::now() + kImportMirrorWait;
+    for (std::string state = mirror_state(); state != "current"; state = mirror_state()) {
+      if (state == "failing" || state == "suspended" ||
+          std::chrono::steady_clock::now() > deadline) {
+        std::cout << "warning: the mirror has not written the table yet; see `writ flyte status`\n";
+        return;
+      }
+      std::this_thread::sleep_for(std::chrono::milliseconds(100));
+    }
   }
 
   MirrorCursor head_cursor() {
@@ -147,7 +165,7 @@ class FlyteImport {
     ProgressLine progress(name, "rows");
     std::array<ParsedFlyteRow, 3> latest;  // by level
     handover_.for_each_row([&](const FlyteStoredRow& stored) {
-      progress.show("", done++, total);
+      progress.show("", ++done, total);
       ParsedFlyteRow parsed = parse_flyte_row(stored.key, stored.data);
       if (stored.owned) {
         ++present_;
@@ -188,6 +206,16 @@ class FlyteImport {
     }
   }
 
+  /// Whether the row differs from its record at `paths` only because of locks, as after a detach.
+  bool is_capped_copy(const Row& row, const idl::GetSettingsForEditResponse& stored,
+                      const std::string& paths) {
+    std::vector<Level> uncapped = row.chain;
+    uncapped.back().settings = &stored.levels().rbegin()->settings();
+    const idl::Settings capped = effective(row);
+    return differing_paths(capped, merge(row.chain)).empty() &&
+           differing_paths(capped, merge(uncapped)) == paths;
+  }
+
   void check(const Row& row) {
     const auto stored = records(row);
     const idl::SettingsRecord& own = *stored.levels().rbegin();
@@ -198,7 +226,8 @@ class FlyteImport {
       call<settings::v1::PreviewChangeResponse>(row.key, preview);
     } else {
       ++present_;
-      if (const std::string paths = differing_paths(row.settings, own.settings()); !paths.empty())
+      if (const std::string paths = differing_paths(row.settings, own.settings());
+          !paths.empty() && !is_capped_copy(row, stored, paths))
         return conflict(row, "Writ already has this scope, and differs in " + paths);
     }
     std::vector<Level> after = row.chain;
