@@ -53,6 +53,7 @@ struct Options {
   std::string body;
   std::string type = "application/json";
   int idle = 0;
+  int skip = 0;
   bool overload = false;
   std::string tag = "w";
   int each = 1;
@@ -196,7 +197,11 @@ std::string write_request(const Options& options, const Connection& connection) 
 /// last.
 std::string seed_request(const Options& options, int i) {
   pb::CreateSettingsRequest request;
-  fill(request.mutable_settings(), static_cast<std::uint64_t>(i));
+  if (options.settings.empty())
+    fill(request.mutable_settings(), static_cast<std::uint64_t>(i));
+  else if (writ::read_json(options.settings, request.mutable_settings(), writ::JsonMode::kStored)
+               .error)
+    throw std::runtime_error("--settings is not a Settings message");
   const int project = i - 1 - options.domains;
   if (project >= options.records) return "";
   if (i == 0)
@@ -403,7 +408,7 @@ int measure(const Options& options) {
     gets = options.kind == "get" ? get_requests(options) : apply_requests(options);
     next = [&](Connection&) { return gets[random() % gets.size()]; };
   } else if (options.kind == "seed") {
-    next = [&, i = 0](Connection&) mutable { return seed_request(options, i++); };
+    next = [&, i = options.skip](Connection&) mutable { return seed_request(options, i++); };
   } else if (options.kind == "update") {
     next = [&](Connection& connection) { return write_request(options, connection); };
     run(connections, 0, next);  // one create each
@@ -463,6 +468,7 @@ int main(int argc, char** argv) {
   app.add_option("--codec", options.codec, "json or proto");
   app.add_option("--records", options.records,
                  "projects that the seed made, or objects in a commit");
+  app.add_option("--skip", options.skip, "scopes that exist before the seed");
   app.add_option("--domains", options.domains);
   app.add_option("--tokens", options.tokens, "bearer tokens; each request sends one at random");
   app.add_option("--path", options.path);
