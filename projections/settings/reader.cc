@@ -5,6 +5,8 @@
 
 #include "projections/settings/guards.h"
 #include "projections/settings/table.h"
+#include "schema/json/protojson.h"
+#include "schema/json/stable_bytes.h"
 
 namespace writ {
 namespace {
@@ -21,17 +23,50 @@ std::shared_ptr<const StoredSettings> parse(ParsedRows& parsed, const std::strin
   return latest ? parsed.parse(key, latest->version.value, latest->payload) : nullptr;
 }
 
+std::vector<std::string> chain_keys(const ScopeKey& key) {
+  std::vector<std::string> keys;
+  keys.reserve(3);
+  for (const ScopeKey& level : key.levels()) keys.push_back(level.storage_key());
+  return keys;
+}
+
+ChainState chain_state(const SettingsReader::Found& found) {
+  ChainState scopes(found.stored.size());
+  for (std::size_t i = 0; i < scopes.size(); ++i) scopes[i] = {found.stored[i], found.guards[i]};
+  return scopes;
+}
+
+EncodedSettings encode_settings(const Resolution& resolution, bool json) {
+  return std::make_shared<const std::string>(json ? write_json(resolution.settings)
+                                                  : stable_bytes(resolution.settings));
+}
+
 }  // namespace
 
 SettingsReader::Resolved SettingsReader::chain(const ScopeKey& key,
                                                std::chrono::steady_clock::time_point deadline) {
-  std::vector<std::string> keys;
-  for (const ScopeKey& level : key.levels()) keys.push_back(level.storage_key());
-  Found found = fetch(keys, deadline);
-  ChainState scopes(keys.size());
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    scopes[i] = {std::move(found.stored[i]), std::move(found.guards[i])};
-  return {chains_.find(scopes, wall_clock()), found.head};
+  const Found found = fetch(chain_keys(key), deadline);
+  return {chains_.find(chain_state(found), wall_clock()), found.head};
+}
+
+EncodedSettings SettingsReader::encoded(const ScopeKey& key, bool json,
+                                        std::chrono::steady_clock::time_point deadline) {
+  return encode_settings(chain(key, deadline).chain->resolution, json);
+}
+
+EncodedSettings MemoryReader::encoded(const ScopeKey& key, bool json,
+                                      std::chrono::steady_clock::time_point deadline) {
+  const std::vector<std::string> keys = chain_keys(key);
+  const auto read = cached(keys, deadline);
+  const std::string name = (json ? "j" : "b") + keys.back();
+  if (read)
+    if (auto hit = encoded_.find(name, read->latest, wall_clock())) return hit;
+  const ChainState scopes =
+      chain_state(read ? parse_all(keys, *read) : table_.fetch(keys, deadline));
+  const Resolution resolution = resolve(levels_of(scopes), wall_clock());
+  EncodedSettings result = encode_settings(resolution, json);
+  if (read) encoded_.keep(name, read->latest, resolution, result);
+  return result;
 }
 
 void SettingsReader::forget() {
@@ -42,6 +77,7 @@ void SettingsReader::forget() {
 void MemoryReader::forget() {
   SettingsReader::forget();
   table_.forget();
+  encoded_.clear();
 }
 
 void TableReader::forget() {
@@ -51,6 +87,12 @@ void TableReader::forget() {
 
 SettingsReader::Found MemoryReader::fetch(const std::vector<std::string>& keys,
                                           std::chrono::steady_clock::time_point deadline) {
+  const auto read = cached(keys, deadline);
+  return read ? parse_all(keys, *read) : table_.fetch(keys, deadline);
+}
+
+std::optional<LogState::Found> MemoryReader::cached(
+    const std::vector<std::string>& keys, std::chrono::steady_clock::time_point deadline) {
   std::vector<std::string> streams;
   streams.reserve(2 * keys.size());
   for (const std::string& key : keys) {
@@ -59,17 +101,21 @@ SettingsReader::Found MemoryReader::fetch(const std::vector<std::string>& keys,
   }
   if (const std::vector<std::string> missing = state_->missing(streams); !missing.empty()) {
     warmer_.warm(missing);
-    return table_.fetch(keys, deadline);
+    return std::nullopt;
   }
-  const LogState::Found read = reader_.read(streams, deadline);
+  return reader_.read(streams, deadline);
+}
+
+SettingsReader::Found MemoryReader::parse_all(const std::vector<std::string>& keys,
+                                              const LogState::Found& read) {
   Found found{{}, read.head};
   found.stored.resize(keys.size());
   found.guards.resize(keys.size());
   for (std::size_t i = 0; i < keys.size(); ++i) {
     found.stored[i] = parse(*parsed_events(), keys[i], read.latest[2 * i]);
     if (const Latest& guard = read.latest[2 * i + 1])
-      found.guards[i] =
-          parsed_events()->parse_guard(streams[2 * i + 1], guard->version.value, guard->payload);
+      found.guards[i] = parsed_events()->parse_guard(guard_stream_of(keys[i]), guard->version.value,
+                                                     guard->payload);
   }
   return found;
 }
@@ -84,10 +130,11 @@ struct TableReader::Question : SharedQueries::Question {
   Found found;
 };
 
-TableReader::TableReader(ConnectionPool& pool, std::size_t queries)
-    : pool_(pool), queries_(queries, kMostReads, [this](const auto& questions, auto deadline) {
-        run(questions, deadline);
-      }) {}
+TableReader::TableReader(ConnectionPool& pool, std::size_t queries, std::size_t parsed_bytes)
+    : pool_(pool),
+      parsed_(parsed_bytes),
+      queries_(queries, kMostReads,
+               [this](const auto& questions, auto deadline) { run(questions, deadline); }) {}
 
 SettingsReader::Found TableReader::fetch(const std::vector<std::string>& keys,
                                          std::chrono::steady_clock::time_point deadline) {

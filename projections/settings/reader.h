@@ -11,6 +11,7 @@
 #include "events/types.h"
 #include "projections/settings/cache_warmer.h"
 #include "projections/settings/chain_cache.h"
+#include "projections/settings/encoded_cache.h"
 #include "projections/settings/parsed_rows.h"
 #include "schema/settings/scope.h"
 
@@ -41,6 +42,10 @@ class SettingsReader {
   };
   Resolved chain(const ScopeKey& key, std::chrono::steady_clock::time_point deadline);
 
+  /// The effective settings of that chain, as JSON or binary protobuf.
+  virtual EncodedSettings encoded(const ScopeKey& key, bool json,
+                                  std::chrono::steady_clock::time_point deadline);
+
   /// What this process knows of a key without asking the database: perhaps not the newest. Null
   /// when it knows nothing.
   virtual std::shared_ptr<const StoredSettings> recall(const std::string& /*key*/) {
@@ -61,7 +66,7 @@ class SettingsReader {
 class TableReader final : public SettingsReader {
  public:
   /// At most `queries` run at once, each on a connection of `pool`, which must lend that many.
-  TableReader(ConnectionPool& pool, std::size_t queries);
+  TableReader(ConnectionPool& pool, std::size_t queries, std::size_t parsed_bytes = 32 << 20);
 
   Found fetch(const std::vector<std::string>& keys,
               std::chrono::steady_clock::time_point deadline) override;
@@ -81,20 +86,32 @@ class TableReader final : public SettingsReader {
 /// cache.
 class MemoryReader final : public SettingsReader {
  public:
-  /// `pool` and `queries` are as for TableReader.
+  /// `pool` and `queries` are as for TableReader. `encoded_bytes` bounds the cache of `encoded`.
   MemoryReader(std::shared_ptr<LogState> state, StateReader& reader, ConnectionPool& pool,
-               std::size_t queries)
-      : state_(std::move(state)), reader_(reader), table_(pool, queries), warmer_(reader) {}
+               std::size_t queries, std::size_t encoded_bytes = 32 << 20)
+      : state_(std::move(state)),
+        reader_(reader),
+        table_(pool, queries, 4 << 20),
+        encoded_(encoded_bytes),
+        warmer_(reader) {}
 
   Found fetch(const std::vector<std::string>& keys,
               std::chrono::steady_clock::time_point deadline) override;
+  EncodedSettings encoded(const ScopeKey& key, bool json,
+                          std::chrono::steady_clock::time_point deadline) override;
   std::shared_ptr<const StoredSettings> recall(const std::string& key) override;
   void forget() override;
 
  private:
+  /// The record and the guard of each key; nothing on a cache miss.
+  std::optional<LogState::Found> cached(const std::vector<std::string>& keys,
+                                        std::chrono::steady_clock::time_point deadline);
+  Found parse_all(const std::vector<std::string>& keys, const LogState::Found& read);
+
   const std::shared_ptr<LogState> state_;
   StateReader& reader_;
   TableReader table_;
+  EncodedCache encoded_;
   CacheWarmer warmer_;
 };
 

@@ -109,14 +109,15 @@ std::unique_ptr<ContinuousCheck> continuous_check(const ServerOptions& options,
 
 Newest::Newest(const ServerOptions& options, const std::string& conninfo, bool private_database)
     : pool(conninfo, options.read_connections, prepare_reads),
-      state(std::make_shared<LogState>(options.state_memory_bytes)),
+      state(std::make_shared<LogState>(options.state_memory_bytes / 4 * 3)),
       owned(private_database ? std::make_unique<LoneWriter>(conninfo) : nullptr),
       events(state, pool, owned.get()) {
   if (owned) owned->hold();  // before anybody else can write
   if (options.read_from == "table")
     settings = std::make_unique<TableReader>(pool, options.read_connections);
   else
-    settings = std::make_unique<MemoryReader>(state, events, pool, options.read_connections);
+    settings = std::make_unique<MemoryReader>(state, events, pool, options.read_connections,
+                                              options.state_memory_bytes / 4);
 }
 
 Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string conninfo,

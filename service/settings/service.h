@@ -12,21 +12,24 @@ namespace writ {
 
 /// `flyteidl2.settings.SettingsService`: effective settings, records for editing, and the two
 /// writes. Its methods throw ConnectError for a refused request, and what the sequencer and the
-/// pool throw. Safe to call from any thread.
+/// pool throw. A string result is the encoded response. Safe to call from any thread.
 class SettingsService {
  public:
   /// `pool` lists the scopes below one.
   SettingsService(Sequencer& sequencer, SettingsReader& reader, ConnectionPool& pool)
       : sequencer_(sequencer), reader_(reader), pool_(pool) {}
 
-  flyteidl2::settings::GetSettingsResponse get_settings(
-      const RequestContext& context, const flyteidl2::settings::GetSettingsRequest& request);
+  std::string get_settings(const RequestContext& context,
+                           const flyteidl2::settings::GetSettingsRequest& request,
+                           Codec codec = Codec::kProto);
   flyteidl2::settings::GetSettingsForEditResponse get_settings_for_edit(
       const RequestContext& context, const flyteidl2::settings::GetSettingsForEditRequest& request);
-  flyteidl2::settings::CreateSettingsResponse create_settings(
-      const RequestContext& context, const flyteidl2::settings::CreateSettingsRequest& request);
-  flyteidl2::settings::UpdateSettingsResponse update_settings(
-      const RequestContext& context, const flyteidl2::settings::UpdateSettingsRequest& request);
+  std::string create_settings(const RequestContext& context,
+                              const flyteidl2::settings::CreateSettingsRequest& request,
+                              Codec codec = Codec::kProto);
+  std::string update_settings(const RequestContext& context,
+                              const flyteidl2::settings::UpdateSettingsRequest& request,
+                              Codec codec = Codec::kProto);
 
   /// `writ.settings.v1.ScopeService/PreviewChange`.
   settings::v1::PreviewChangeResponse preview_change(
