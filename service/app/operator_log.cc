@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::size_t kMostWaiting = 1024 * 1024;  // bytes
 constexpr std::chrono::milliseconds kGather{5};    // waking a thread for each line costs more
-constexpr std::chrono::seconds kPatience{1};
+constexpr std::chrono::seconds kFlushTimeout{1};
 
 /// Returns how many lines could not be written.
 std::uint64_t write_out(std::string_view text) {
@@ -74,7 +74,7 @@ void OperatorLog::write(std::string_view line) {
 
 void OperatorLog::flush() {
   std::unique_lock lock(state_->mutex);
-  state_->changed.wait_for(lock, kPatience,
+  state_->changed.wait_for(lock, kFlushTimeout,
                            [this] { return state_->waiting.empty() && !state_->writing; });
 }
 

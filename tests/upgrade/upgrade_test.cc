@@ -5,8 +5,8 @@
 #include <cstdlib>
 
 #include "events/log/write/sequencer.h"
-#include "service/api/requests.h"
 #include "service/app/kinds.h"
+#include "service/settings/submit.h"
 #include "tests/acceptance/support/log_checks.h"
 #include "tests/acceptance/support/resources.h"
 

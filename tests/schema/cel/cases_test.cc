@@ -8,11 +8,6 @@
 namespace writ::test {
 namespace {
 
-std::string read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
-}
-
 /// What an expression gives, in the form of `typed_text`.
 std::string outcome(const JsonValue& row, cel::Evaluation& evaluation) {
   cel::Environment environment;

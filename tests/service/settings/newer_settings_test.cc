@@ -6,8 +6,9 @@
 #include "projections/resources/table.h"
 #include "projections/settings/reader.h"
 #include "projections/settings/table.h"
-#include "service/api/requests.h"
 #include "service/settings/service.h"
+#include "service/settings/submit.h"
+#include "service/settings/write_decision.h"
 #include "tests/support/test_database.h"
 
 namespace writ {
