@@ -102,7 +102,8 @@ bool SettingSlot::is_within(SlotValue value, SlotValue limit) const {
 
 audit::v1::LeafValue SettingSlot::describe(SlotValue value) const {
   if (value.leaf != nullptr)
-    return describe_leaf({setting->path, setting->steps.back(), value.leaf, setting->shape});
+    return describe_leaf({setting->path, setting->steps.back(), value.leaf, setting->shape,
+                          leaf_state(*value.leaf, setting->shape)});
   audit::v1::LeafValue described;
   described.set_state(value.is_none() ? fs::SETTING_STATE_UNSET : fs::SETTING_STATE_VALUE);
   if (value.entry != nullptr) described.mutable_value()->set_string_value(*value.entry);

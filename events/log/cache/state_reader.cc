@@ -12,7 +12,7 @@ namespace {
 
 constexpr std::size_t kQueries = 2;  // one answers while the next crowd gathers
 // One at a time: the more reads share a freshness check, the less each costs.
-constexpr std::size_t kFreshnessChecks = 1;
+constexpr std::size_t kFreshnessChecks = 2;
 constexpr std::chrono::milliseconds kStaleAfter{1000};  // of waiting for the database
 constexpr std::size_t kAll = std::numeric_limits<std::ptrdiff_t>::max();
 constexpr std::size_t kMostLoads = 32;  // in one query: bounds what it brings
