@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "events/log/read/history.h"
+#include "events/log/history.h"
 
 namespace writ {
 namespace {

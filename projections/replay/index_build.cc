@@ -2,10 +2,9 @@
 
 #include <algorithm>
 #include <chrono>
-#include <utility>
 
 #include "events/database/array_literal.h"
-#include "events/log/read/history.h"
+#include "events/log/history.h"
 #include "projections/replay/index_rows.h"
 #include "projections/replay/table_build.h"
 #include "projections/resources/table.h"
@@ -68,7 +67,7 @@ void IndexBuild::remove_unused() {
 }
 
 Position IndexBuild::build(const std::string& type, const TypeIndexes& indexes) {
-  if (!std::exchange(has_built_, true)) remove_unused();  // later, it would remove our own rows
+  remove_unused();
   const StreamKind kind = resource_streams();
   const IndexMaker maker = maker_of(indexes);
   const Position begun = read_head(connection_).position;

@@ -95,13 +95,14 @@ enum class Kind : char {
   kIp = 'n',
   kCidr = 'c',
   kFormat = 'f',
-  kSemver = 'v',
+  kZone = 'z',
 };
 
 /// As `type(x)` prints it.
 std::string_view type_name(Kind kind);
 
-/// A text that was parsed: a quantity, a URL, an address, a network or the name of a format.
+/// A text that was parsed: a quantity, a URL, an address, a network, the name of a format, or the
+/// file of a time zone.
 struct Checked {
   Kind kind;
   std::string_view text;

@@ -37,7 +37,6 @@ std::string escaped_name(std::string_view name) {
 }
 
 std::optional<std::string> unescaped_name(std::string_view escaped) {
-  if (is_reserved(escaped)) return std::string(escaped);
   std::string name;
   for (std::string_view rest = escaped; !rest.empty();) {
     const auto escape = std::ranges::find_if(
@@ -52,7 +51,7 @@ std::optional<std::string> unescaped_name(std::string_view escaped) {
   }
   if (name == escaped && name.size() > 4 && name.starts_with("__") && name.ends_with("__"))
     name = name.substr(2, name.size() - 4);
-  // Each other name has one spelling.
+  // Each name has one spelling.
   if (escaped_name(name) != escaped) return std::nullopt;
   return name;
 }

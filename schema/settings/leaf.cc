@@ -7,20 +7,19 @@ namespace {
 
 namespace pb = google::protobuf;
 
-void list_leaves(const pb::Message& message, const std::string& prefix, LeafList* list) {
-  const pb::Reflection* const reflection = message.GetReflection();
+void visit_leaves(const pb::Message& message, const std::string& prefix,
+                  const std::function<void(const Leaf&)>& visit) {
   std::vector<const pb::FieldDescriptor*> present;
   // ListFields orders by number.
-  reflection->ListFields(message, &present);
-  if (present.empty()) list->has_empty_group = true;
+  message.GetReflection()->ListFields(message, &present);
   for (const pb::FieldDescriptor* field : present) {
     if (field->cpp_type() != pb::FieldDescriptor::CPPTYPE_MESSAGE || field->is_repeated()) continue;
-    const pb::Message& child = reflection->GetMessage(message, field);
+    const pb::Message& child = message.GetReflection()->GetMessage(message, field);
     std::string path = prefix + field->name();
-    if (const auto shape = leaf_shape(*field->message_type())) {
-      list->leaves.push_back({std::move(path), field, &child, *shape, leaf_state(child, *shape)});
+    if (const auto shape = leaf_shape(*child.GetDescriptor())) {
+      visit(Leaf{std::move(path), field, &child, *shape});
     } else {
-      list_leaves(child, path + ".", list);
+      visit_leaves(child, path + ".", visit);
     }
   }
 }
@@ -68,13 +67,7 @@ int leaf_state(const pb::Message& leaf, const LeafShape& shape) {
 }
 
 void for_each_leaf(const pb::Message& settings, const std::function<void(const Leaf&)>& visit) {
-  const LeafList list(settings);
-  for (const Leaf& leaf : list.leaves) visit(leaf);
-}
-
-LeafList::LeafList(const pb::Message& settings) {
-  leaves.reserve(12);
-  list_leaves(settings, "", this);
+  visit_leaves(settings, "", visit);
 }
 
 }  // namespace writ

@@ -1,7 +1,6 @@
 #pragma once
 
 #include "flyteidl2/settings/settings_definition.pb.h"
-#include "schema/settings/leaf.h"
 
 namespace writ {
 
@@ -9,8 +8,5 @@ namespace writ {
 /// `scope_level`, the value of UNSET leaves and unknown fields, then every empty message. Pruning
 /// twice changes nothing more.
 void prune(flyteidl2::settings::Settings* settings);
-
-/// True only if `prune` would remove nothing but unknown fields.
-bool is_pruned(const LeafList& list);
 
 }  // namespace writ

@@ -32,9 +32,8 @@ std::string Setting::description() const { return steps.back()->options().GetExt
 const pb::Message* Setting::find_in(const fs::Settings& settings) const {
   const pb::Message* message = &settings;
   for (const pb::FieldDescriptor* step : steps) {
-    const pb::Reflection* const reflection = message->GetReflection();
-    if (!reflection->HasField(*message, step)) return nullptr;
-    message = &reflection->GetMessage(*message, step);
+    if (!message->GetReflection()->HasField(*message, step)) return nullptr;
+    message = &message->GetReflection()->GetMessage(*message, step);
   }
   return message;
 }

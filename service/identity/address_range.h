@@ -1,8 +1,7 @@
 #pragma once
 
+#include <array>
 #include <string_view>
-
-#include "schema/text/ip_address.h"
 
 namespace writ {
 
@@ -19,7 +18,8 @@ class AddressRange {
   bool contains(std::string_view address) const;
 
  private:
-  Cidr range_;  // IPv6
+  std::array<unsigned char, 16> address_{};  // IPv6
+  int bits_ = 128;
 };
 
 }  // namespace writ

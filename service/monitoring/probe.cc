@@ -5,7 +5,6 @@
 
 #include "events/database/log_head.h"
 #include "events/errors.h"
-#include "events/log/write/write_check.h"
 
 namespace writ {
 
@@ -29,8 +28,7 @@ DatabaseProbe::Finding DatabaseProbe::ask(std::chrono::milliseconds patience) {
   wanted_ = std::max(wanted_, question);
   asked_.notify_one();
   if (!answered_.wait_for(lock, patience, [&] { return done_ >= question; }))
-    return {finding_.trouble == kNoStandby ? kNoStandby : "the database does not answer",
-            finding_.head};
+    return {"the database does not answer", finding_.head};
   return finding_;
 }
 
@@ -56,8 +54,6 @@ DatabaseProbe::Finding DatabaseProbe::look() {
     if (connection_ && connection_->usable()) {
       try {
         return {"", read_head()};
-      } catch (const NotReplicated&) {
-        throw;
       } catch (const ConnectionLost&) {
       }
     }
@@ -72,8 +68,6 @@ DatabaseProbe::Finding DatabaseProbe::look() {
       if (stopping_) return {};
     }
     return {"", read_head()};
-  } catch (const NotReplicated&) {
-    return {kNoStandby, {}};
   } catch (const StorageUnavailable&) {
     return {"the database is unavailable", {}};
   } catch (const StorageError&) {

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "service/http/message/head.h"
+#include "service/http/head.h"
 
 namespace writ {
 

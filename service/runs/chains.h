@@ -2,7 +2,6 @@
 
 #include <array>
 #include <functional>
-#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -10,7 +9,6 @@
 #include <vector>
 
 #include "events/types.h"
-#include "projections/settings/chain_cache.h"
 #include "schema/runs/apply.h"
 
 namespace writ {
@@ -38,24 +36,10 @@ class ChainOrigins {
 
 /// A chain of records, ready to be applied.
 struct ReadyChain {
-  ReadyChain(ScopeChain levels, const Resolution& resolution) : settings(levels, resolution) {}
+  explicit ReadyChain(const std::vector<Level>& levels) : settings(levels) {}
 
   const ReadySettings settings;
   ChainOrigins origins;
-};
-
-/// Prepares each resolved chain once. Thread-safe.
-class ReadyChains {
- public:
-  /// Keeps about `capacity` bytes.
-  explicit ReadyChains(std::size_t capacity = std::size_t{32} << 20) : kept_(capacity) {}
-
-  std::shared_ptr<ReadyChain> find(const std::shared_ptr<const ResolvedChain>& chain);
-  void forget();
-
- private:
-  std::mutex mutex_;
-  BoundedCache<std::shared_ptr<const ResolvedChain>, std::shared_ptr<ReadyChain>> kept_;
 };
 
 }  // namespace writ

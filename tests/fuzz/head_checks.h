@@ -1,6 +1,6 @@
 #pragma once
 
-#include "service/http/message/head.h"
+#include "service/http/head.h"
 
 namespace writ::fuzz {
 

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/acceptance/support/resources.h"
+#include "tests/acceptance/resources.h"
 
 namespace writ::test {
 

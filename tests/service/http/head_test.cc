@@ -1,10 +1,10 @@
-#include "service/http/message/head.h"
+#include "service/http/head.h"
 
 #include <boost/test/unit_test.hpp>
 
 #include <string>
 
-#include "service/http/message/percent.h"
+#include "service/http/percent.h"
 
 namespace writ {
 namespace {

@@ -1,4 +1,4 @@
-#include "service/resources/api/watch.h"
+#include "service/resources/watch.h"
 
 #include <boost/test/unit_test.hpp>
 

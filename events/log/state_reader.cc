@@ -1,0 +1,91 @@
+#include "events/log/state_reader.h"
+
+#include <limits>
+#include <map>
+
+#include "events/log/state_query.h"
+
+namespace writ {
+namespace {
+
+constexpr std::size_t kQueries = 2;  // one answers while the next crowd gathers
+constexpr std::size_t kAll = std::numeric_limits<std::ptrdiff_t>::max();
+constexpr std::size_t kMostLoads = 32;  // in one query: bounds what it brings
+
+}  // namespace
+
+struct StateReader::Question : SharedQueries::Question {
+  std::vector<std::string> streams;
+  LogState::Found found;  // of them
+};
+
+StateReader::StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, LoneWriter* lone)
+    : state_(std::move(state)),
+      pool_(pool),
+      lone_(lone),
+      heads_(kQueries, kAll, [this](const auto& all, auto deadline) { run(all, deadline); }),
+      loads_(kQueries, kMostLoads, [this](const auto& all, auto deadline) { run(all, deadline); }) {
+}
+
+LogState::Found StateReader::read(const std::vector<std::string>& streams,
+                                  std::chrono::steady_clock::time_point deadline) {
+  auto found = state_->find(streams);
+  if (found && !found->being_written && is_alone()) return *std::move(found);
+  return ask(streams, deadline);
+}
+
+LogState::Found StateReader::recall(const std::vector<std::string>& streams,
+                                    std::chrono::steady_clock::time_point deadline) {
+  auto found = state_->find(streams);
+  return found ? *std::move(found) : ask(streams, deadline);
+}
+
+LogState::Found StateReader::ask(const std::vector<std::string>& streams,
+                                 std::chrono::steady_clock::time_point deadline) {
+  const auto ask_about = [&](std::vector<std::string> about) {
+    const auto question = std::make_shared<Question>();
+    question->streams = std::move(about);
+    (question->streams.empty() ? heads_ : loads_).ask(question, deadline);
+    return std::move(question->found);
+  };
+  ask_about(state_->missing(streams));
+  if (auto found = state_->find(streams)) return *std::move(found);
+  // They are too large to keep, or too much else came in between.
+  return ask_about(streams);
+}
+
+bool StateReader::is_alone() const {
+  return lone_ != nullptr && lone_->held_since(alone_since_) && !state_->in_doubt();
+}
+
+void StateReader::run(const SharedQueries::Questions& questions,
+                      std::chrono::steady_clock::time_point deadline) {
+  // The answer includes what others wrote before we got the lock.
+  const int time = lone_ == nullptr ? 0 : lone_->hold();
+  StateQuery query;
+  std::map<std::string, Latest> latest;
+  for (const auto& question : questions)
+    for (const std::string& stream : static_cast<Question&>(*question).streams) latest[stream];
+  for (const auto& [stream, unknown] : latest) query.streams.push_back(stream);
+  const LogState::Question asked = state_->ask();
+  if (query.streams.empty() && pool_.read(deadline, [&](Connection& connection) {
+        return is_end_of_log(connection, asked.after, asked.leaf);
+      })) {
+    alone_since_ = time;
+    return;
+  }
+  query.after = asked.after;
+  StateRows rows =
+      pool_.read(deadline, [&](Connection& connection) { return fetch_state(connection, query); });
+  for (const NamedState& one : rows.state.streams) latest[one.stream] = one.latest;
+  for (const auto& one : questions) {
+    auto& question = static_cast<Question&>(*one);
+    question.found.head = rows.state.head.position;
+    for (const std::string& stream : question.streams)
+      question.found.latest.push_back(latest[stream]);
+  }
+  state_->learn(asked, std::move(rows.state));
+  alone_since_ = time;
+}
+
+}  // namespace writ
