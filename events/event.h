@@ -24,6 +24,8 @@ struct NewEvent {
   /// New index entries, by the names of their streams; see KindIndex. They replace the stream's old
   /// entries. Other streams keep theirs.
   std::map<std::string, std::string> index_entries = {};
+  /// If `actor` is set, both replace those of the command.
+  std::string actor = {}, reason = {};
 };
 
 /// The newest event of the log, and the log's name.
@@ -44,6 +46,7 @@ struct EventMetadata {
   std::string reason;
   std::string request_id;
   std::string command_id;  ///< UUID, shared by all events of one command.
+  std::map<std::string, std::string> detail = {};
 };
 
 /// One event as the log keeps it.

@@ -25,4 +25,4 @@ const char* const kRolesSql = R"~sql~(@roles@)~sql~";
 }  // namespace writ
 ]] @ONLY)
 add_library(writ_migrations STATIC ${CMAKE_CURRENT_BINARY_DIR}/migrations.cc)
-target_include_directories(writ_migrations PUBLIC ${PROJECT_SOURCE_DIR})
+target_include_directories(writ_migrations PUBLIC $<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>)

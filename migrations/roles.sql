@@ -53,8 +53,9 @@ BEGIN
     GRANT SELECT, INSERT ON events, commands, tiles TO %1$I;
     GRANT SELECT, UPDATE ON log_head TO %1$I;
     GRANT SELECT ON schema_info, cursor_key TO %1$I;
-    GRANT SELECT, INSERT, UPDATE, DELETE ON projections, builds, settings, changed_paths TO %1$I;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON projections, builds, settings, policies, changed_paths TO %1$I;
     GRANT SELECT, INSERT, UPDATE, DELETE ON resources, resource_types, resource_index, resource_control TO %1$I;
-    GRANT SELECT, INSERT, UPDATE ON reindexed_types TO %1$I;
+    GRANT SELECT, INSERT, UPDATE, DELETE ON expiring_objects TO %1$I;
+    GRANT SELECT, INSERT, UPDATE ON reindexed_types, consumers TO %1$I;
   $grants$, serving);
 END $$;

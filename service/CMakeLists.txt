@@ -1,13 +1,17 @@
 # The generic half: the HTTP front and the Connect layer. It knows no API.
-file(GLOB sources CONFIGURE_DEPENDS http/*.cc rpc/*.cc)
+file(GLOB_RECURSE sources CONFIGURE_DEPENDS http/*.cc rpc/*.cc)
 writ_library(writ_connect ${sources})
 target_link_libraries(writ_connect
   PUBLIC writ_schema OpenSSL::SSL Threads::Threads
   PRIVATE PkgConfig::NGHTTP2 ZLIB::ZLIB)
 
+# Outgoing HTTP. A library of its own, so that cpp-httplib's flags and macros stay here.
+writ_library(writ_outbound outbound/http_client.cc)
+target_link_libraries(writ_outbound PRIVATE writ_schema OpenSSL::SSL PkgConfig::HTTPLIB Threads::Threads)
+
 # The APIs and their common parts.
 file(GLOB_RECURSE sources CONFIGURE_DEPENDS *.cc)
-list(FILTER sources EXCLUDE REGEX "/service/(http|rpc)/")
+list(FILTER sources EXCLUDE REGEX "/service/(http|outbound|rpc)/")
 # The web console, as one generated source.
 file(GLOB pages CONFIGURE_DEPENDS console/pages/*)
 set(console_pages ${CMAKE_CURRENT_BINARY_DIR}/console_pages.cc)
@@ -33,4 +37,4 @@ add_custom_command(
 writ_library(writ_service ${sources} ${console_pages} ${descriptors}.cc SPLIT audit resources)
 # An object of its own, so that a program can link its own types_in_code instead.
 set_source_files_properties(resources/types.cc PROPERTIES SKIP_UNITY_BUILD_INCLUSION ON)
-target_link_libraries(writ_service PUBLIC writ_connect writ_projections PkgConfig::PROMETHEUS)
+target_link_libraries(writ_service PUBLIC writ_connect writ_outbound writ_projections PkgConfig::PROMETHEUS PRIVATE PkgConfig::CJOSE)

@@ -1,7 +1,10 @@
-find_package(CLI11 2.1 REQUIRED)
+# Supervises the private PostgreSQL.
+file(GLOB sources CONFIGURE_DEPENDS postgres/*.cc)
+writ_library(writ_postgres ${sources})
+target_link_libraries(writ_postgres PUBLIC writ_events)
 
 # The client commands.
-file(GLOB sources CONFIGURE_DEPENDS terminal/*.cc client/*.cc client/commands/*.cc)
+file(GLOB sources CONFIGURE_DEPENDS terminal/*.cc client/*.cc client/access/*.cc client/commands/*.cc client/guards/*.cc)
 writ_library(writ_client ${sources})
 target_link_libraries(writ_client
   PUBLIC writ_service
@@ -14,12 +17,12 @@ file(GLOB sources CONFIGURE_DEPENDS operate/*.cc serve/*.cc)
 set(commit ${CMAKE_CURRENT_BINARY_DIR}/commit.cc)
 add_custom_target(writ_commit BYPRODUCTS ${commit} VERBATIM
   COMMAND ${CMAKE_COMMAND} -D OUTPUT=${commit} -D SOURCES=${PROJECT_SOURCE_DIR} -P ${CMAKE_CURRENT_SOURCE_DIR}/serve/commit.cmake)
-writ_library(writ_program command_line.cc ${sources} ${commit})
+writ_library(writ_program command_line.cc run_main.cc ${sources} ${commit})
 add_dependencies(writ_program writ_commit)
 target_compile_definitions(writ_program PRIVATE WRIT_VERSION="${PROJECT_VERSION}")
 # httplib only for its flags: targets that share a precompiled header need the same flags.
 target_link_libraries(writ_program
-  PUBLIC writ_client writ_service writ_projections
+  PUBLIC writ_client writ_service writ_postgres
   PRIVATE CLI11::CLI11 PkgConfig::HTTPLIB)
 target_precompile_headers(writ_program REUSE_FROM writ_client)
 

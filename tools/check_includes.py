@@ -15,17 +15,34 @@ LAYERS = ["schema", "migrations", "events", "projections", "service", "tools"]
 # The rooms of each folder, lowest first. Rooms on one line must not include each other. "." is the
 # folder itself.
 ROOMS = {
-    "schema": ["text", "json", "documents formats", "settings cel", "runs", "resources"],
-    "events": [".", "database", "proof", "log private_postgres"],
-    "projections": ["settings resources", "changes", "replay"],
-    "service": ["http", "rpc", "settings", "identity", "resources", "audit", "runs admin monitoring console openapi"],
-    "tools": ["terminal", "client", "client/commands", "operate", "serve", ".", "bench"],
+    "schema": [
+        "text", "json", "documents formats", "settings cel", "runs flyte",
+        "resources", "resources/validation resources/rules resources/query", "resources/definition",
+    ],
+    "events": [".", "database", "proof", "log", "log/cache log/read", "log/integrity", "log/write"],
+    "projections": ["access policies", "settings resources", "changes consumer", "replay flyte"],
+    "service": [
+        "http/admission http/tls", "http/message", "http/net", "http/http1 http/http2", "http",
+        "rpc",
+        "api outbound",
+        "oidc",
+        "identity",
+        "access",
+        "settings",
+        "resources", "resources/registry", "resources/write", "resources/lifecycle resources/read", "resources/api",
+        "audit",
+        "guards",
+        "access/api runs admin monitoring console openapi",
+        "flyte webhooks",
+        "app",
+    ],
+    "tools": ["terminal postgres", "client", "client/access client/commands", "client/guards", "operate", "serve", ".", "bench"],
 }
 # Includes and names of libraries that only some folders may use.
 CONFINED = [
     (re.compile(r'#include\s*[<"](pqxx|libpq-fe)|\bpqxx::'), "pqxx",
      ("events/", "projections/", "tests/events/", "tests/projections/", "tests/support/")),
-    (re.compile(r'#include\s*[<"]httplib|\bhttplib::'), "httplib", ("tools/", "tests/")),
+    (re.compile(r'#include\s*[<"]httplib|\bhttplib::'), "httplib", ("service/outbound/", "tools/", "tests/")),
 ]
 INCLUDE = re.compile(r'\s*#\s*include\s*([<"])([^>"]+)[>"]')
 NOT_CODE = re.compile(r'//.*|"(?:[^"\\]|\\.)*"')

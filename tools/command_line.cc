@@ -2,15 +2,22 @@
 
 #include <CLI/CLI.hpp>
 
+#include "tools/client/access/grants.h"
+#include "tools/client/access/login.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/commands/completion.h"
+#include "tools/client/guards/commands.h"
 #include "tools/client/options.h"
 #include "tools/operate/accept_log.h"
+#include "tools/operate/backup.h"
 #include "tools/operate/check.h"
+#include "tools/operate/confirm_access.h"
 #include "tools/operate/delete_data.h"
 #include "tools/operate/erase.h"
 #include "tools/operate/export.h"
+#include "tools/operate/flyte.h"
 #include "tools/operate/rebuild.h"
+#include "tools/operate/restore.h"
 #include "tools/operate/token.h"
 #include "tools/operate/verify.h"
 #include "tools/operate/verify_proof.h"
@@ -27,14 +34,39 @@ namespace {
 
 /// The commands with their own options: one line each, in the order of --help.
 constexpr void (*kCommands[])(CommandSet&) = {
-    add_accept_log_command, add_check_command,         client::add_get,
-    client::add_scopes,     client::add_set,           client::add_edit,
-    client::add_log,        client::add_blame,         client::add_diff,
-    client::add_undo,       client::add_revert,        client::add_watch,
-    client::add_apply,      client::add_checkpoint,    client::add_proof,
-    add_token_command,      add_rebuild_command,       add_verify_command,
-    add_export_command,     add_verify_export_command, add_verify_proof_command,
-    add_erase_command,      add_delete_data_command,
+    add_accept_log_command,
+    add_check_command,
+    client::add_get,
+    client::add_scopes,
+    client::add_set,
+    client::add_edit,
+    client::add_sync,
+    client::add_locks,
+    client::add_exception,
+    client::add_approvals,
+    client::add_log,
+    client::add_blame,
+    client::add_diff,
+    client::add_undo,
+    client::add_revert,
+    client::add_watch,
+    client::add_apply,
+    client::add_checkpoint,
+    client::add_proof,
+    client::add_login,
+    client::add_grants,
+    add_token_command,
+    add_confirm_access_command,
+    add_rebuild_command,
+    add_verify_command,
+    add_export_command,
+    add_verify_export_command,
+    add_verify_proof_command,
+    add_erase_command,
+    add_backup_command,
+    add_restore_command,
+    add_delete_data_command,
+    add_flyte_command,
 };
 
 constexpr char kAbout[] =
@@ -53,6 +85,7 @@ constexpr char kExamples[] = R"(Examples:
   writ set -d production task_resource.max.gpu=8 -m "bigger models"
   writ edit -d production -f production.yaml  set the whole scope, e.g. from git
   writ get -d production -p analytics         settings in effect, and where each comes from
+  writ lock -d production task_resource.max.gpu   projects may only lower it
   writ scopes                                 which scopes have settings, and what each says itself
   writ log --path task_resource.max           who changed it, when and why
   source <(writ completion bash)              complete commands, options and settings with Tab
@@ -60,7 +93,7 @@ constexpr char kExamples[] = R"(Examples:
 
 Every option of `serve`, `rebuild` and `verify` can be given as an environment variable instead: --data-dir is
 WRIT_DATA_DIR, --allow-anonymous is WRIT_ALLOW_ANONYMOUS=true. A flag wins over the environment.
-The client commands find the server by --url or WRIT_URL, and send the token in WRIT_TOKEN.
+The client commands find the server by --url or WRIT_URL, and send the token in WRIT_TOKEN or that of `writ login`.
 
 Exit codes:
   0  done; `serve` was told to stop (SIGTERM, Ctrl-C) and stopped cleanly
@@ -73,7 +106,8 @@ Exit codes:
   7  no server answers, or it cannot serve now
   8  the log, an export or a proof is wrong
   9  `apply --check`: a ceiling gives the run less than it asks for;
-     `edit --check`: the file would change something)";
+     `flyte status`: the mirror needs attention;
+     `edit --check`, `plan`: the files would change something)";
 
 Answer refuse(const std::string& why) { return {kUsageError, "writ: " + why + "\n"}; }
 
@@ -111,6 +145,7 @@ CommandLine parse_command_line(int argc, const char* const* argv) {
       ->required()
       ->check(must_be_one_of({"bash", "zsh"}));
   refuse_empty_values(app);
+  confine_environment(app);
   if (const std::string why = empty_assignment(app, argc, argv); !why.empty())
     return refuse_words(why, app, argc, argv);
   try {

@@ -11,6 +11,16 @@ groups:
         expr: writ_check_differences > 0
       - alert: WritCheckFails
         expr: increase(writ_check_failures[1h]) > 3
+      - alert: WritFlyteMirrorBehind
+        expr: writ_flyte_lag_seconds > 30
+        for: 1m
+      - alert: WritFlyteMirrorDrift
+        expr: >
+          writ_flyte_foreign_rows > 0 or increase(writ_flyte_repaired_rows_total[1h]) > 0
+          or (writ_flyte_trigger_enabled == 0 and writ_flyte_leader == 1)
+        for: 5m
+      - alert: WritWebhookBehind
+        expr: writ_webhook_lag_seconds > 600
       - alert: WritTurnsCallersAway
         expr: increase(writ_connections_turned_away_total[5m]) > 0
       - alert: WritCertificateExpires

@@ -1,5 +1,8 @@
 #include "events/database/binary_values.h"
 
+#include <algorithm>
+#include <stdexcept>
+
 #include "events/sha256.h"
 
 namespace writ {
@@ -42,6 +45,24 @@ std::string BinaryArray::take() const {
       length(count_ == 0 ? 0 : 1) + length(kNoNulls) + length(static_cast<std::uint32_t>(type_));
   if (count_ > 0) array += length(count_) + length(kFirstIndex);
   return array += elements_;
+}
+
+void BinaryParams::add(std::string_view name, std::string_view value) {
+  names_.push_back(name);
+  values_.emplace_back(value.data(), value.size());
+}
+
+std::string BinaryParams::numbered(std::string sql) const {
+  for (std::size_t at = sql.find('$'); at != std::string::npos; at = sql.find('$', at)) {
+    ++at;
+    const std::string name =
+        sql.substr(at, sql.find_first_not_of("abcdefghijklmnopqrstuvwxyz_", at) - at);
+    if (name.empty()) continue;
+    const auto found = std::ranges::find(names_, std::string_view(name));
+    if (found == names_.end()) throw std::logic_error("no value for the parameter $" + name);
+    sql.replace(at, name.size(), std::to_string(found - names_.begin() + 1));
+  }
+  return sql;
 }
 
 }  // namespace writ

@@ -36,10 +36,15 @@ class BinaryArray {
 /// The parameters of a prepared statement, all in binary form.
 class BinaryParams {
  public:
-  void add(std::string_view value) { values_.emplace_back(value.data(), value.size()); }
+  void add(std::string_view value) { add("", value); }
+  /// `name` is a literal of lowercase letters and underscores.
+  void add(std::string_view name, std::string_view value);
+  /// Replaces each `$name` with its number. Throws std::logic_error for an unknown name.
+  std::string numbered(std::string sql) const;
   auto all() const { return pqxx::prepare::make_dynamic_params(values_); }
 
  private:
+  std::vector<std::string_view> names_;
   std::vector<pqxx::binarystring> values_;
 };
 

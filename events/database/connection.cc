@@ -4,9 +4,13 @@
 #include <poll.h>
 #include <sys/socket.h>
 
-#include <map>
 #include <memory>
 #include <utility>
+
+#include "events/database/conninfo.h"
+#include "events/database/libpq_error.h"
+#include "events/database/replication_gate.h"
+#include "events/database/watchdog.h"
 
 namespace writ {
 namespace {
@@ -15,7 +19,10 @@ namespace {
 // that have used the session: a new or a cleaned session has no mark yet.
 constexpr char kBeginSession[] = R"sql(
 SELECT set_config('writ.connections', coalesce(current_setting('writ.connections', true), '') || '+', false),
-       set_config('synchronous_commit', 'on', false),
+       set_config('synchronous_commit',
+                  CASE current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE 'on' END, false),
+       -- Only a warning reveals a commit that did not wait for the standbys.
+       set_config('client_min_messages', 'warning', false),
        set_config('default_transaction_isolation', 'read committed', false),
        set_config('idle_in_transaction_session_timeout', '10s', false),
        set_config('statement_timeout', '30s', false),
@@ -33,39 +40,19 @@ SELECT set_config('writ.connections', coalesce(current_setting('writ.connections
        -- Every statement is planned once: planning the append anew would cost more than running it.
        set_config('plan_cache_mode', 'force_generic_plan', false),
        -- Tables that were never analysed seem large; compiling a statement takes up to a second.
-       set_config('jit', 'off', false))sql";
+       set_config('jit', 'off', false),
+       extract(epoch FROM pg_postmaster_start_time()) AS server_id, NOT pg_is_in_recovery() AS is_primary,
+       )sql";
+constexpr std::chrono::seconds kStatementTimeout{30};  // as above
+constexpr std::chrono::seconds kTimeoutGrace{2};       // for the database to report its own timeout
 constexpr std::string_view kFirstConnection = "+";
+
+// False in other databases, and before the migrations.
+constexpr char kHasBarrier[] = "SELECT to_regprocedure('replication_barrier(bigint)') IS NOT NULL";
 
 constexpr char kSharedSession[] =
     "the database is behind a proxy that shares sessions between connections, and Writ needs one "
     "for each: let it pool by session (PgBouncer: pool_mode = session)";
-
-std::string quoted(const std::string& value) {
-  std::string out = "'";
-  for (const char c : value) {
-    if (c == '\'' || c == '\\') out += '\\';
-    out += c;
-  }
-  return out + "'";
-}
-
-/// One line, without libpq's trailing line feeds.
-std::string one_line(std::string text) {
-  while (!text.empty() && (text.back() == '\n' || text.back() == ' ')) text.pop_back();
-  for (char& c : text)
-    if (c == '\n' || c == '\r' || c == '\t') c = ' ';
-  return text;
-}
-
-/// What libpq says about a text it cannot read, without the text itself, which may hold a password.
-std::string without_quotation(const std::string& why) {
-  for (std::size_t quote = why.find('"'); quote != std::string::npos;) {
-    const bool one_character = quote + 2 < why.size() && why[quote + 2] == '"';  // "=" or "]"
-    if (!one_character) return why.substr(0, quote) + "...";
-    quote = why.find('"', quote + 3);
-  }
-  return why;
-}
 
 bool says_connection_lost(const std::string& sqlstate) {
   // 08: connection exceptions; 57P0x: shut down, crash recovery, not yet accepting connections;
@@ -82,25 +69,12 @@ std::string sqlstate_of(const pqxx::sql_error& error) {
 }  // namespace
 
 std::string with_session_settings(const std::string& conninfo) {
-  char* error = nullptr;
-  const std::unique_ptr<PQconninfoOption, decltype(&PQconninfoFree)> parsed(
-      PQconninfoParse(conninfo.c_str(), &error), &PQconninfoFree);
-  if (!parsed) {
-    const std::string why = error != nullptr ? without_quotation(one_line(error)) : "out of memory";
-    PQfreemem(error);
-    throw StartError("the database URL is malformed: " + why);
-  }
-  std::map<std::string, std::string> values = {
-      {"application_name", "writ"}, {"connect_timeout", "5"}, {"tcp_user_timeout", "10000"}};
-  for (const PQconninfoOption* option = parsed.get(); option->keyword != nullptr; ++option)
-    if (option->val != nullptr) values[option->keyword] = option->val;
+  ConnectionOptions values = parse_conninfo(conninfo);
+  values.insert(
+      {{"application_name", "writ"}, {"connect_timeout", "5"}, {"tcp_user_timeout", "10000"}});
   values["client_encoding"] = "UTF8";
-  std::string out;
-  for (const auto& [keyword, value] : values) {
-    if (!out.empty()) out += ' ';
-    out += keyword + '=' + quoted(value);
-  }
-  return out;
+  if (has_several_hosts(values)) values.emplace("target_session_attrs", "primary");
+  return format_conninfo(values);
 }
 
 std::string role_of(const std::string& conninfo) {
@@ -120,9 +94,33 @@ void check_sessions(const std::string& conninfo) {
     throw SharedSession(kSharedSession);
 }
 
-Connection::Connection(const std::string& conninfo, std::chrono::milliseconds patience) {
+/// The deadline and replication state of a connection. It receives the database's warnings.
+class Connection::Session : public pqxx::errorhandler {
+ public:
+  Session(pqxx::connection& connection, const std::string& conninfo, const pqxx::row& server,
+          WatchedConnection::Clock::time_point dialed_at)
+      : pqxx::errorhandler(connection),
+        watched(conninfo,
+                {connection.hostname(), connection.port(), server["server_id"].c_str(),
+                 server["is_primary"].as<bool>(), dialed_at},
+                connection.sock()) {}
+
+  bool operator()(const char*) noexcept override {
+    warned = true;
+    return false;
+  }
+
+  WatchedConnection watched;
+  std::chrono::milliseconds timeout = kStatementTimeout;
+  std::shared_ptr<ReplicationGate> gate;  // null under Replication::kIgnored
+  bool awaited = false, skip_next = false, warned = false;
+};
+
+Connection::Connection(const std::string& conninfo, std::chrono::milliseconds patience,
+                       Replication replication) {
+  const auto dialed_at = WatchedConnection::Clock::now();
   try {
-    connection_ = std::make_unique<pqxx::connection>(conninfo);
+    connection_ = std::make_unique<pqxx::connection>(with_primary_first(conninfo));
 #if PQXX_VERSION_MAJOR < 7
     // libpqxx 6.4 would reconnect in the middle of a transaction.
 #pragma GCC diagnostic push
@@ -134,27 +132,56 @@ Connection::Connection(const std::string& conninfo, std::chrono::milliseconds pa
 #else
     connection_->set_verbosity(pqxx::error_verbosity::terse);
 #endif
-    begin_session(patience);
+    const pqxx::result server = begin_session(patience);
+    session_ = std::make_unique<Session>(*connection_, conninfo, server[0], dialed_at);
+    if (replication == Replication::kIgnored) return;
+    session_->gate = ReplicationGate::of(session_->watched.endpoint(), server_id());
+    session_->gate->set_synchronous(server[0]["synchronous"].as<bool>() &&
+                                    exec(kHasBarrier)[0][0].as<bool>());
+    session_->awaited = replication == Replication::kAwaited;
+  } catch (const StartError& e) {
+    throw ConnectionLost(e.what());
   } catch (const pqxx::failure& e) {
-    throw ConnectionLost(one_line(e.what()));
+    throw ConnectionLost(one_line_of_libpq(e.what()));
   }
 }
 
-void Connection::begin_session(std::chrono::milliseconds patience) {
+pqxx::result Connection::begin_session(std::chrono::milliseconds patience) {
   pqxx::nontransaction work(*connection_);
   pqxx::pipeline sent(work);
-  const auto statement = sent.insert(kBeginSession);
+  const auto statement =
+      sent.insert(std::string(kBeginSession) + kHasSynchronousStandbys + " AS synchronous");
   // A proxy accepts connections even while it has no session for them.
   pollfd answer{connection_->sock(), POLLIN, 0};
   const bool late = poll(&answer, 1, static_cast<int>(patience.count())) == 0;
-  if (late) cut();
+  if (late) shutdown(connection_->sock(), SHUT_RDWR);
   try {
-    if (sent.retrieve(statement)[0][0].c_str() != kFirstConnection)
-      throw SharedSession(kSharedSession);
+    pqxx::result rows = sent.retrieve(statement);
+    if (rows[0][0].c_str() != kFirstConnection) throw SharedSession(kSharedSession);
+    return rows;
   } catch (const pqxx::failure&) {
     if (late) throw ConnectionLost("the database takes connections, but does not answer");
     throw;
   }
+}
+
+void Connection::set_timeout(std::chrono::milliseconds timeout) {
+  exec("SET statement_timeout = " + std::to_string(timeout.count()));
+  session_->timeout = timeout;
+}
+
+void Connection::skip_next_confirmation() { session_->skip_next = true; }
+bool Connection::warned() const { return session_->warned; }
+const std::string& Connection::server_id() const { return session_->watched.server().id; }
+
+void Connection::confirm_read(std::int64_t head, bool synchronous) {
+  session_->gate->set_synchronous(synchronous);
+  if (synchronous) guard([&] { session_->gate->await(head); });
+}
+
+void Connection::confirm_commit(std::int64_t head) {
+  if (warned()) guard([&] { session_->gate->await(ReplicationGate::kEveryCommit); });
+  session_->gate->advance(head);
 }
 
 void Connection::prepare(const std::string& name, const std::string& sql) {
@@ -195,7 +222,9 @@ class Connection::Listener : public pqxx::notification_receiver {
   bool heard_ = false;
 };
 
-Connection::~Connection() = default;
+Connection::~Connection() {
+  if (listener_) session_->watched.begin_call(kTimeoutGrace);  // libpqxx sends UNLISTEN
+}
 
 void Connection::listen(const std::string& channel) {
   guard([&] { listener_ = std::make_unique<Listener>(*connection_, channel); });
@@ -203,6 +232,7 @@ void Connection::listen(const std::string& channel) {
 
 bool Connection::wait_for_notification(std::chrono::milliseconds at_most) {
   guard([&] {
+    session_->watched.end_call();  // silence is no stall here
     connection_->await_notification(at_most.count() / 1000, at_most.count() % 1000 * 1000);
   });
   return listener_->take();
@@ -215,36 +245,55 @@ bool Connection::usable() const {
   return poll(&socket, 1, 0) == 0;
 }
 
-void Connection::cut() noexcept { shutdown(connection_->sock(), SHUT_RDWR); }
+void Connection::cut() noexcept { session_->watched.cut(nullptr); }
 
 pqxx::result Connection::guarded(const std::function<pqxx::result(pqxx::nontransaction&)>& run) {
   pqxx::result rows;
+  const bool awaited = !std::exchange(session_->skip_next, false) && session_->awaited;
+  session_->warned = false;
   guard([&] {
     pqxx::nontransaction work(*connection_);
     rows = run(work);
+    if (!awaited || !session_->gate->synchronous()) return;
+    if (warned()) return session_->gate->await(ReplicationGate::kEveryCommit);
+    session_->gate->await_current();
   });
   return rows;
 }
 
 void Connection::guard(const std::function<void()>& run) {
+  WatchedConnection& watched = session_->watched;
+  const auto lost = [&](const std::exception& error) {
+    usable_ = false;
+    cut();
+    const std::string why =
+        watched.cut_reason() != nullptr ? watched.cut_reason() : libpq_error(*connection_);
+    return ConnectionLost(one_line_of_libpq(why.empty() ? error.what() : why));
+  };
+  const struct Call {
+    WatchedConnection& connection;
+    ~Call() { connection.end_call(); }
+  } call{watched};
+  watched.begin_call(session_->timeout + kTimeoutGrace);
   try {
     run();
-  } catch (const pqxx::statement_completion_unknown& e) {
+  } catch (const ConnectionLost&) {  // from the replication gate; a transaction may be open
     usable_ = false;
-    throw ConnectionLost(one_line(e.what()));
+    cut();
+    throw;
+  } catch (const pqxx::statement_completion_unknown& e) {
+    throw lost(e);
   } catch (const pqxx::sql_error& e) {
     const std::string sqlstate = sqlstate_of(e);
     if (connection_->is_open() && !sqlstate.empty() && !says_connection_lost(sqlstate))
-      throw StorageError(one_line(e.what()), sqlstate);
-    usable_ = false;
-    throw ConnectionLost(one_line(e.what()));
+      throw StorageError(one_line_of_libpq(e.what()), sqlstate);
+    throw lost(e);
 #if PQXX_VERSION_MAJOR < 7  // from 7 on, it is an sql_error
   } catch (const pqxx::transaction_rollback& e) {
-    throw StorageError(one_line(e.what()), "40000");
+    throw StorageError(one_line_of_libpq(e.what()), "40000");
 #endif
   } catch (const pqxx::failure& e) {
-    usable_ = false;
-    throw ConnectionLost(one_line(e.what()));
+    throw lost(e);
   }
 }
 

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <chrono>
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <pqxx/pqxx>
@@ -23,6 +24,26 @@ class SharedSession : public ConnectionLost {
   using ConnectionLost::ConnectionLost;
 };
 
+/// The synchronous standbys did not confirm what a statement read or wrote. A failover may lose it.
+class NotReplicated : public ConnectionLost {
+  using ConnectionLost::ConnectionLost;
+};
+
+/// How a connection treats commits that the synchronous standbys may lack. Without such standbys,
+/// and in databases other than Writ's, the modes are alike. See replication_gate.h.
+enum class Replication {
+  kAwaited,   ///< A statement returns only once everything that it could see is replicated.
+  kExplicit,  ///< The caller uses `confirm_read` and `confirm_commit`, which saves a query.
+  kIgnored,
+};
+
+/// SQL: whether commits wait for standbys.
+inline constexpr char kHasSynchronousStandbys[] =
+    "(current_setting('synchronous_standby_names') <> '' AND NOT pg_is_in_recovery())";
+
+/// The timeout for statements that read or rewrite whole tables.
+inline constexpr std::chrono::hours kMaintenanceTimeout{24};
+
 /// Adds to a connection string or URL what every connection of the service sets: its name,
 /// time-outs, UTF-8. PgBouncer accepts all of it. Throws StartError when the text is malformed.
 std::string with_session_settings(const std::string& conninfo);
@@ -37,18 +58,37 @@ void check_sessions(const std::string& conninfo);
 
 /// One PostgreSQL connection. It belongs to one thread at a time and never reconnects by itself:
 /// throw it away once it has failed. Errors are ConnectionLost or StorageError, never a pqxx
-/// exception.
+/// exception. A call fails at its deadline or after a failover, even if the database hangs.
 class Connection {
  public:
   /// Connects and sets what every session of the service needs: durable commits, UTC, time-outs,
   /// `search_path`. Throws ConnectionLost, also when the first answer takes longer than `patience`,
   /// and SharedSession when another connection has used the session.
   explicit Connection(const std::string& conninfo,
-                      std::chrono::milliseconds patience = std::chrono::seconds(5));
+                      std::chrono::milliseconds patience = std::chrono::seconds(5),
+                      Replication replication = Replication::kAwaited);
+  Connection(const std::string& conninfo, Replication replication)
+      : Connection(conninfo, std::chrono::seconds(5), replication) {}
   ~Connection();
+
+  /// Sets `statement_timeout`, 30 s by default. The client-side deadline is 2 s later.
+  void set_timeout(std::chrono::milliseconds timeout);
+
+  /// Runs the next statement as under Replication::kExplicit.
+  void skip_next_confirmation();
+  /// Returns once the log is replicated up to `head`. `synchronous` is kHasSynchronousStandbys from
+  /// the statement that read the head. Throws NotReplicated.
+  void confirm_read(std::int64_t head, bool synchronous);
+  /// The same after a statement that committed a change and left the log at `head`.
+  void confirm_commit(std::int64_t head);
+  /// Whether the last statement raised a warning.
+  bool warned() const;
+  /// Tells PostgreSQL servers apart, also behind one address.
+  const std::string& server_id() const;
 
   /// Registers a statement to be prepared at its first use.
   void prepare(const std::string& name, const std::string& sql);
+  bool has_statement(const std::string& name) const { return statements_.contains(name); }
   /// Prepares one at once, so that EXECUTE knows it.
   void prepare_now(const std::string& name);
 
@@ -86,12 +126,14 @@ class Connection {
 
  private:
   class Listener;
+  class Session;
 
-  void begin_session(std::chrono::milliseconds patience);
+  pqxx::result begin_session(std::chrono::milliseconds patience);
   void guard(const std::function<void()>& run);
   pqxx::result guarded(const std::function<pqxx::result(pqxx::nontransaction&)>& run);
 
   std::unique_ptr<pqxx::connection> connection_;
+  std::unique_ptr<Session> session_;
   std::unique_ptr<Listener> listener_;  // before its connection ends
   /// The SQL of each registered statement; empty once the server has it.
   std::unordered_map<std::string, std::string> statements_;

@@ -43,16 +43,15 @@ std::unique_ptr<Connection> ConnectionPool::connect(Clock::time_point deadline) 
 void ConnectionPool::watch_deadlines() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
-    if (lent_.empty()) {
-      earlier_.wait(lock);
-      continue;
-    }
-    const auto first = lent_.begin();
-    const auto until = first->first;  // a copy: a connection returned in time removes its entry
-    if (Clock::now() < until) {
+    // It keeps a wakeup whose lease has ended, so that later leases need not wake it.
+    if (Clock::now() < wakes_at_) {
+      const auto until = wakes_at_;
       earlier_.wait_until(lock, until);
       continue;
     }
+    const auto first = lent_.begin();
+    wakes_at_ = lent_.empty() ? Clock::time_point::max() : first->first;
+    if (Clock::now() < wakes_at_) continue;
     Lease& late = *first->second;
     if (late.connection) late.connection->cut();
     // Cut once only. If the reader reconnects, the new connection has its own deadline.
@@ -74,7 +73,10 @@ ConnectionPool::Lease::Lease(ConnectionPool& from, Clock::time_point until)
   }
   if (deadline != Clock::time_point::max()) {
     place = pool.lent_.emplace(deadline, this);
-    if (place == pool.lent_.begin()) pool.earlier_.notify_one();
+    if (deadline < pool.wakes_at_) {
+      pool.wakes_at_ = deadline;
+      pool.earlier_.notify_one();
+    }
   }
   if (connection) return;
   lock.unlock();
@@ -93,6 +95,8 @@ ConnectionPool::Lease::Lease(ConnectionPool& from, Clock::time_point until)
 void ConnectionPool::Lease::set(std::unique_ptr<Connection> made) {
   const std::lock_guard lock(pool.mutex_);
   connection = std::move(made);
+  if (connection && Clock::now() >= deadline)
+    connection->cut();  // the deadline passed while connecting
 }
 
 void ConnectionPool::Lease::reconnect() {

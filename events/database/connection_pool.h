@@ -36,6 +36,8 @@ class ConnectionPool {
     try {
       try {
         return use(*lease.connection);
+      } catch (const NotReplicated&) {
+        throw;
       } catch (const ConnectionLost&) {
         lease.reconnect();
         return use(*lease.connection);
@@ -75,6 +77,7 @@ class ConnectionPool {
       idle_;  // of those, the open ones; the last returned is used first
   std::multimap<Clock::time_point, Lease*> lent_;  // by deadline
   std::condition_variable earlier_;  // the first deadline has changed, or the pool is closing
+  Clock::time_point wakes_at_ = Clock::time_point::max();  // of `watch_`
   bool stopping_ = false;
   std::thread watch_;  // cuts connections whose deadline has passed
 };

@@ -79,7 +79,6 @@ END $$;)sql";
 bool try_to_apply(Connection& connection, const Migration& migration, int version,
                   milliseconds lock_time) {
   try {
-    // Only the migrations themselves raise `min_program`.
     connection.exec("BEGIN; SET LOCAL lock_timeout = " + std::to_string(lock_time.count()) +
                     "; CREATE SCHEMA IF NOT EXISTS writ; CREATE SCHEMA IF NOT EXISTS writ_build;" +
                     migration.sql + ";" + kNameRows +
@@ -132,13 +131,12 @@ void apply_roles(Connection& connection, const std::string& serving_role) {
 
 MigrationResult migrate(const std::string& conninfo, const std::string& serving_role,
                         const std::function<void(const std::string&)>& progress) {
-  Connection connection(conninfo);
+  Connection connection(conninfo, Replication::kIgnored);
   check_server(connection);
+  connection.set_timeout(kMaintenanceTimeout);
   // The rights are granted at each start. A read-only database is served all the same, and /readyz
   // says what to do.
-  connection.exec(
-      "SET statement_timeout = 0; SET lock_timeout = '60s'; SET client_min_messages = warning;"
-      " SET default_transaction_read_only = off");
+  connection.exec("SET lock_timeout = '60s'; SET default_transaction_read_only = off");
   connection.exec(kLock);
   MigrationResult result;
   try {

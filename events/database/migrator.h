@@ -3,14 +3,21 @@
 #include <functional>
 #include <string>
 
+#include "events/errors.h"
+
 namespace writ {
 
 /// This program's number: it refuses a database whose `schema_info.min_program` is greater.
-inline constexpr int kProgramNumber = 3;
+inline constexpr int kProgramNumber = 4;
 
 /// Why a service stops writing when a newer one has raised that. Anybody may read it.
 inline constexpr char kNeedsNewerProgram[] =
     "a newer program has changed the database; use that one";
+
+/// The database has events that this server would misread, so it neither reads nor writes.
+struct ServerTooOld : WritingStopped {
+  ServerTooOld() : WritingStopped(kNeedsNewerProgram) {}
+};
 
 /// What `migrate` found and did.
 struct MigrationResult {

@@ -59,9 +59,12 @@ void SharedQueries::lead(std::unique_lock<std::mutex>& lock, Clock::time_point d
       if (error) question.error = error;
       question.done_ = true;
     }
-    question.woken_.notify_one();
   }
-  if (!waiting_.empty()) waiting_.front()->woken_.notify_one();
+  const auto next = waiting_.empty() ? nullptr : waiting_.front();
+  lock.unlock();  // or each woken thread would block on the mutex at once
+  for (const auto& question : questions) question->woken_.notify_one();
+  if (next) next->woken_.notify_one();
+  lock.lock();
 }
 
 }  // namespace writ

@@ -3,7 +3,7 @@
 #include <string>
 
 #include "events/proof/canonical_json.h"
-#include "schema/text/ascii.h"
+#include "schema/text/rfc3339.h"
 
 namespace writ {
 namespace {
@@ -32,22 +32,10 @@ std::map<std::string, std::string> detail(CanonicalReader& reader) {
 
 std::optional<Timestamp> read_timestamp(std::string_view text) {
   constexpr std::string_view kForm = "dddd-dd-ddTdd:dd:dd.ddddddZ";
-  if (text.size() != kForm.size()) return std::nullopt;
-  for (std::size_t i = 0; i < kForm.size(); ++i)
-    if (kForm[i] == 'd' ? !is_digit(text[i]) : text[i] != kForm[i]) return std::nullopt;
-  const auto part = [&](std::size_t first, std::size_t count) {
-    unsigned value = 0;
-    for (const char c : text.substr(first, count))
-      value = value * 10 + static_cast<unsigned>(c - '0');
-    return value;
-  };
-  const std::chrono::year_month_day date{std::chrono::year(static_cast<int>(part(0, 4))),
-                                         std::chrono::month(part(5, 2)),
-                                         std::chrono::day(part(8, 2))};
-  if (!date.ok() || part(11, 2) > 23 || part(14, 2) > 59 || part(17, 2) > 59) return std::nullopt;
-  return Timestamp(std::chrono::sys_days(date)) + std::chrono::hours(part(11, 2)) +
-         std::chrono::minutes(part(14, 2)) + std::chrono::seconds(part(17, 2)) +
-         std::chrono::microseconds(part(20, 6));
+  if (text.size() != kForm.size() || text[10] != 'T' || text.back() != 'Z') return std::nullopt;
+  const auto time = parse_rfc3339(text);
+  if (!time) return std::nullopt;
+  return Timestamp(std::chrono::microseconds(time->seconds * 1'000'000 + time->nanos / 1000));
 }
 
 Envelope read_envelope(std::string_view text) {

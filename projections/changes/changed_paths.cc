@@ -4,7 +4,7 @@
 #include <map>
 
 #include "events/database/array_literal.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 
 namespace writ {
 namespace {

@@ -12,7 +12,7 @@
 
 #include "events/database/connection.h"
 #include "events/event.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "events/log/stream_kind.h"
 
 namespace writ {

@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <map>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 
 namespace writ {
 namespace {

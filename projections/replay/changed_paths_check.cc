@@ -40,8 +40,9 @@ const char* difference(const pqxx::row& row) {
 CheckedIndex check_changed_paths(const std::string& conninfo, const std::vector<StreamKind>& kinds,
                                  const WorkProgress& progress) {
   Connection connection(conninfo);
+  connection.set_timeout(kMaintenanceTimeout);
   connection.exec(
-      "SET statement_timeout = 0; SET client_connection_check_interval = '200ms';"
+      "SET client_connection_check_interval = '200ms';"
       " SET work_mem = '16MB'; SET search_path = pg_temp, writ;"
       " CREATE TEMPORARY TABLE changed_paths (LIKE writ.changed_paths)");
   const Position end = indexed_position(connection);

@@ -4,7 +4,7 @@
 
 #include "events/database/connection.h"
 #include "events/database/first_bytes.h"
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
 #include "events/proof/canonical_json.h"
 #include "events/proof/tiles.h"

@@ -6,7 +6,7 @@
 #include <vector>
 
 #include "events/errors.h"
-#include "events/log/event_chain.h"
+#include "events/log/integrity/event_chain.h"
 #include "events/proof/canonical_json.h"
 #include "projections/replay/export_lines.h"
 #include "schema/json/jsonb_text.h"

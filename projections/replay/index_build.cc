@@ -2,9 +2,10 @@
 
 #include <algorithm>
 #include <chrono>
+#include <utility>
 
 #include "events/database/array_literal.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/replay/index_rows.h"
 #include "projections/replay/table_build.h"
 #include "projections/resources/table.h"
@@ -67,7 +68,7 @@ void IndexBuild::remove_unused() {
 }
 
 Position IndexBuild::build(const std::string& type, const TypeIndexes& indexes) {
-  remove_unused();
+  if (!std::exchange(has_built_, true)) remove_unused();  // later, it would remove our own rows
   const StreamKind kind = resource_streams();
   const IndexMaker maker = maker_of(indexes);
   const Position begun = read_head(connection_).position;

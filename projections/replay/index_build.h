@@ -30,6 +30,7 @@ class IndexBuild {
 
  private:
   Connection connection_;
+  bool has_built_ = false;
 };
 
 /// For the event that activates the new indexes: the entries of all objects written since `done`,

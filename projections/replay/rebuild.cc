@@ -5,7 +5,7 @@
 #include <future>
 
 #include "events/database/array_literal.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/changes/changed_paths.h"
 #include "projections/replay/index_rows.h"
 

@@ -24,8 +24,9 @@ void begin_building(Connection& connection, const std::string& name,
                     std::chrono::seconds patience) {
   // If the client is killed, its backend soon ends, whatever it is doing: the next build waits for
   // it.
+  connection.set_timeout(kMaintenanceTimeout);
   connection.exec(
-      "SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0;"
+      "SET idle_in_transaction_session_timeout = 0;"
       " SET client_connection_check_interval = '200ms'");
   const auto deadline = std::chrono::steady_clock::now() + patience;
   while (!connection

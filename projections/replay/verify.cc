@@ -11,10 +11,10 @@
 #include "events/database/array_literal.h"
 #include "events/database/connection.h"
 #include "events/database/first_bytes.h"
-#include "events/log/erasure.h"
-#include "events/log/event_chain.h"
-#include "events/log/history.h"
+#include "events/log/integrity/erasure.h"
+#include "events/log/integrity/event_chain.h"
 #include "events/log/log_events.h"
+#include "events/log/read/history.h"
 #include "events/proof/envelope_reader.h"
 #include "events/proof/tiles.h"
 #include "projections/replay/index_rows.h"
@@ -288,8 +288,9 @@ class Verification {
   /// Computes them again beside the live ones, in one snapshot.
   bool totals_are_right(const StreamKind& kind) {
     const std::string& table = kind.totals->name;
+    connection_.set_timeout(kMaintenanceTimeout);
     connection_.exec(
-        "BEGIN ISOLATION LEVEL REPEATABLE READ; SET LOCAL statement_timeout = 0;"
+        "BEGIN ISOLATION LEVEL REPEATABLE READ;"
         " SET LOCAL search_path = pg_temp, writ; CREATE TEMPORARY TABLE " +
         table + " (LIKE writ." + table + ")");
     connection_.exec(kind.totals->again_sql);

@@ -1,6 +1,6 @@
 #include "projections/resources/history.h"
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/resources/table.h"
 #include "projections/resources/type_indexes.h"
 #include "schema/resources/names.h"

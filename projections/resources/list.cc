@@ -3,9 +3,9 @@
 #include <algorithm>
 
 #include "events/database/first_bytes.h"
-#include "events/log/erasure.h"
-#include "events/log/history.h"
+#include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
+#include "events/log/read/history.h"
 #include "projections/resources/sort_key.h"
 #include "projections/resources/table.h"
 #include "projections/resources/type_indexes.h"
@@ -142,7 +142,8 @@ class ListSql {
 
 ListStart read_list_start(Connection& connection, const std::string& type) {
   const std::string id = type.substr(type.find('/') + 1);
-  const pqxx::row row = connection.exec_params(kStart, {type, definition_stream(id)})[0];
+  connection.prepare("list_start", kStart);
+  const pqxx::row row = connection.exec_prepared("list_start", type, definition_stream(id))[0];
   const auto position = [&](int column) { return Position{row[column].as<std::int64_t>()}; };
   return {position(0), position(1), position(2), row[3].c_str()};
 }
@@ -159,6 +160,42 @@ std::vector<ListedResource> read_list(Connection& connection, const ListedResour
     if (!row[3].is_null()) one.position = {row[3].as<std::int64_t>()};
     if (!row[4].is_null()) one.text.emplace(row[4].c_str(), row[4].size());
     found.push_back(std::move(one));
+  }
+  return found;
+}
+
+std::optional<std::vector<ListedResource>> read_unchanged_list(Connection& connection,
+                                                               const ListedResources& what,
+                                                               std::size_t most) {
+  // A row of nulls says that the type has changed.
+  static const std::string sql =
+      "SELECT NULL, NULL, NULL::bigint, NULL::json FROM resource_types WHERE type = $1 AND "
+      "position > $7 UNION ALL (SELECT namespace, name, position, data FROM (" +
+      first_bytes(
+          "SELECT namespace, name, position, data, bytes FROM resources WHERE type = $1 AND uid IS "
+          "NOT NULL AND (namespace, name) > ($2, $3) AND (namespace, name) <= ($4, $5) ORDER BY "
+          "namespace, name LIMIT $6",
+          "bytes", "namespace, name", kPiece) +
+      ") piece ORDER BY namespace, name)";
+  connection.prepare("unchanged_list", sql);
+  connection.prepare_now("unchanged_list");
+  // Statements that are sent together are one transaction.
+  std::string call =
+      "SET LOCAL enable_sort = off; SET LOCAL plan_cache_mode = force_generic_plan; EXECUTE "
+      "unchanged_list(";
+  for (const std::string* text : {&what.type, &what.after.name_space, &what.after.name,
+                                  &what.until.name_space, &what.until.name})
+    call += connection.quote(*text) + ", ";
+  const pqxx::result rows =
+      connection.exec(call + std::to_string(most) + ", " + std::to_string(what.at->value) + ")");
+  std::vector<ListedResource> found;
+  found.reserve(static_cast<std::size_t>(rows.size()));
+  for (const pqxx::row& row : rows) {
+    const pqxx::field data = row[3];
+    if (data.is_null()) return std::nullopt;
+    found.push_back({{row[0].c_str(), "", row[1].c_str()},
+                     {row[2].as<std::int64_t>()},
+                     std::string(data.c_str(), data.size())});
   }
   return found;
 }

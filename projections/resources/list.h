@@ -68,6 +68,12 @@ ListStart read_list_start(Connection& connection, const std::string& type);
 std::vector<ListedResource> read_list(Connection& connection, const ListedResources& what,
                                       std::size_t most);
 
+/// The same in one round trip, outside a transaction, for an ascending list without an index.
+/// Nothing if the type has changed since `what.at`.
+std::optional<std::vector<ListedResource>> read_unchanged_list(Connection& connection,
+                                                               const ListedResources& what,
+                                                               std::size_t most);
+
 /// The last object's position: a walk ends there, even if objects are added after it.
 std::optional<ListPlace> last_place(Connection& connection, const ListedResources& what);
 

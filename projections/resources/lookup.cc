@@ -4,7 +4,7 @@
 
 #include "events/database/array_literal.h"
 #include "events/database/first_bytes.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/resources/type_indexes.h"
 
 namespace writ {
@@ -85,6 +85,21 @@ std::map<std::string, std::string> keys_of_uids(Connection& connection,
 std::optional<std::string> key_of_uid(Reader& reader, const std::string& uid) {
   const LookupRows rows = reader.query(kKeyOfUid, {uid});
   return rows.empty() ? std::nullopt : rows.front().front();
+}
+
+std::map<std::string, Position> read_positions(Connection& connection, const std::string& type) {
+  std::map<std::string, Position> positions;
+  for (const pqxx::row& row : connection.exec_params(
+           "SELECT name, position FROM resources WHERE type = $1 AND uid IS NOT NULL", {type}))
+    positions[row[0].c_str()] = {row[1].as<std::int64_t>()};
+  return positions;
+}
+
+std::int64_t count_objects(Connection& connection, const std::string& type_id) {
+  const pqxx::result sum = connection.exec_params(
+      "SELECT coalesce(sum(objects), 0) FROM resource_types WHERE split_part(type, '/', 2) = $1",
+      {type_id});
+  return sum[0][0].as<std::int64_t>();
 }
 
 std::map<std::string, TypeTotals> read_totals(Reader& reader) {

@@ -48,6 +48,12 @@ std::map<std::string, std::string> keys_of_uids(Connection& connection,
 /// The key of the object with a uid, or nothing. Either answer never changes.
 std::optional<std::string> key_of_uid(Reader& reader, const std::string& uid);
 
+/// The names of a cluster-scoped type's objects, with the positions of their last events.
+std::map<std::string, Position> read_positions(Connection& connection, const std::string& type);
+
+/// Of a type in all instances.
+std::int64_t count_objects(Connection& connection, const std::string& type_id);
+
 /// The totals of a type.
 struct TypeTotals {
   std::int64_t objects = 0, bytes = 0;

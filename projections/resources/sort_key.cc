@@ -1,17 +1,12 @@
 #include "projections/resources/sort_key.h"
 
-#include <algorithm>
-
 #include "schema/cel/time.h"
 
 namespace writ {
 
 std::string sort_key(const std::string& order) {
   if (!order.starts_with('1')) return order;
-  std::string text = order.substr(1);
-  std::ranges::replace(text, 't', 'T');
-  std::ranges::replace(text, 'z', 'Z');
-  const auto time = cel::parse_timestamp(text);
+  const auto time = cel::parse_timestamp(std::string_view(order).substr(1));
   if (!time) return order;
   std::string key = "1" + cel::text_of(cel::Timestamp{time->seconds, 0});
   key.back() = '.';

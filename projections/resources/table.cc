@@ -30,9 +30,12 @@ SET data = excluded.data, version = excluded.version, updated_at = excluded.upda
     position = excluded.position, uid = excluded.uid, bytes = excluded.bytes
 )sql";
 
+// A single update keeps the uid, which saves two of three passes over the JSON.
 constexpr char kUpdate[] = R"sql(
 UPDATE resources SET data = newer.payload::json, version = newer.version, updated_at = newer.recorded_at,
-                     position = newer.position, uid = (newer.payload::json #>> '{metadata,uid}')::uuid,
+                     position = newer.position,
+                     uid = CASE WHEN newer.version = resources.version + 1 AND newer.type = 'resource.updated'
+                                THEN resources.uid ELSE (newer.payload::json #>> '{metadata,uid}')::uuid END,
                      bytes = CASE WHEN newer.payload <> 'null' THEN octet_length(newer.payload) ELSE 0 END)sql";
 
 // `resource_types` has few rows, and each write changes one. So they are found by their place, too.
@@ -63,17 +66,26 @@ SELECT type, max(position), count(uid), sum(bytes) FROM resources GROUP BY type)
 // Both changes see the table as it was before, and never touch the same row. Stored and wanted rows
 // are compared by one sort: the write path has no hash joins, so a join would be quadratic. Stored
 // rows are found by their key for each stream, and each `content` is parsed twice in all.
+// `entries.stream` may end in `#PART`: the parts of an object's entries are replaced separately.
+// Instead of all entries of an index `ID`, `content` may have those to add as `ID+`, and those to
+// remove as `ID-`.
 constexpr char kIndex[] = R"sql(, resource_entries AS (
   SELECT *, count(stored_at) OVER same AS stored, count(*) OVER same AS copies FROM (
-    SELECT NULL::tid AS stored_at, type, index, entry ->> 0 AS value, namespace, entry ->> 1 AS place, name, key
-    FROM (SELECT substr(stream, 10) AS key, split_part(stream, '/', 2) || '/' || split_part(stream, '/', 3) AS type,
-                 split_part(stream, '/', 4) AS namespace, split_part(stream, '/', 5) AS name, content
+    SELECT CASE WHEN right(told.id, 1) = '-' THEN coalesce((
+             SELECT ctid FROM resource_index old
+             WHERE (old.type, old.index, old.value, old.namespace, old.place, old.name) =
+                   (objects.type, left(told.id, -1), entry ->> 0, objects.namespace, entry ->> 1, objects.name)),
+             '(0,0)') END AS stored_at,
+           type, rtrim(told.id, '+-') AS index, entry ->> 0 AS value, namespace, entry ->> 1 AS place, name, key
+    FROM (SELECT split_part(substr(stream, 10), '#', 1) AS key,
+                 split_part(stream, '/', 2) || '/' || split_part(stream, '/', 3) AS type,
+                 split_part(stream, '/', 4) AS namespace, split_part(split_part(stream, '/', 5), '#', 1) AS name, content
           FROM entries OFFSET 0) objects,
-         jsonb_each(content::jsonb) told (index, places), jsonb_array_elements(places) entry
+         jsonb_each(content::jsonb) told (id, places), jsonb_array_elements(places) entry
     UNION ALL
     SELECT old.* FROM entries CROSS JOIN LATERAL (
       SELECT ctid, type, index, value, namespace, place, name, key FROM resource_index
-      WHERE key = substr(stream, 10)
+      WHERE key = split_part(substr(stream, 10), '#', 1)
         AND array_position(ARRAY(SELECT json_object_keys(content::json)), index) IS NOT NULL OFFSET 0) old
   ) wanted_and_stored WINDOW same AS (PARTITION BY value, name, index, place, namespace, type)
 ), resource_left AS (

@@ -7,7 +7,7 @@
 #include "events/sha256.h"
 #include "projections/resources/life_index.h"
 #include "projections/resources/table.h"
-#include "schema/resources/declaration.h"
+#include "schema/resources/definition/declaration.h"
 #include "schema/text/quote.h"
 
 namespace writ {
@@ -17,7 +17,8 @@ constexpr std::size_t kMaxEntryBytes = 512;  // of a value or a place in an inde
 constexpr std::size_t kIdDigits = 12;        // tells an index from those that its type had before
 
 constexpr char kDeclarations[] =
-    "SELECT DISTINCT ON (stream) payload, position FROM events WHERE stream > 'definition/'"
+    "SELECT DISTINCT ON (stream) payload, position, substr(stream, 12) FROM events WHERE stream > "
+    "'definition/'"
     " AND stream < 'definition0' ORDER BY stream, version DESC";
 
 std::string type_id(const JsonValue& declaration) {
@@ -111,12 +112,13 @@ JsonValue::Object TypeIndexes::entries(const JsonValue* object) const {
   return all;
 }
 
-std::vector<RecordedDeclaration> read_declarations(Connection& connection) {
-  std::vector<RecordedDeclaration> all;
-  for (const pqxx::row& row : connection.exec(kDeclarations))
-    all.push_back({read_stored({row[0].c_str(), row[0].size()}, "a definition"),
-                   {row[1].as<std::int64_t>()}});
-  return all;
+void read_declarations(Connection& connection, const std::set<std::string>& skipped,
+                       const std::function<void(JsonValue&, Position)>& visit) {
+  for (const pqxx::row& row : connection.exec(kDeclarations)) {
+    if (skipped.contains(row[2].c_str())) continue;
+    JsonValue declaration = read_stored({row[0].c_str(), row[0].size()}, "a definition");
+    visit(declaration, {row[1].as<std::int64_t>()});
+  }
 }
 
 IndexMaker maker_of(const TypeIndexes& indexes) {
@@ -132,17 +134,17 @@ IndexMaker index_maker(Connection& connection, const std::vector<Definition>& in
   IndexMaker maker;
   maker.made = {kOwnedIndex, kEndingIndex};
   const auto known = std::make_shared<std::map<std::string, TypeIndexes, std::less<>>>();
-  for (const auto& [declaration, position] : read_declarations(connection)) {
+  read_declarations(connection, {}, [&](const JsonValue& declaration, Position) {
     const std::string type = type_id(declaration);
     const std::map<std::string, std::string> ids = index_ids(declaration);
-    if (ids.empty()) continue;
+    if (ids.empty()) return;
     std::optional<TypeIndexes> indexes = indexes_of(declaration, type, in_code);
     for (const auto& [name, id] : ids) (indexes ? maker.made : maker.others).push_back(id);
     if (indexes)
       known->emplace(type, *std::move(indexes));
     else
       maker.left_out.push_back(type);
-  }
+  });
   maker.entries = [known](const std::string& stream, const std::string& payload) {
     const auto type = known->find(type_of_stream(stream));
     return entries_of(type == known->end() ? nullptr : &type->second, stream, payload, true);

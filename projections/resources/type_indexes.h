@@ -1,6 +1,8 @@
 #pragma once
 
+#include <functional>
 #include <map>
+#include <set>
 #include <stdexcept>
 #include <string>
 #include <string_view>
@@ -55,13 +57,9 @@ class TypeIndexes {
 /// The ids of the indexes of a declaration, by their names.
 std::map<std::string, std::string> index_ids(const JsonValue& declaration);
 
-/// A definition in the log.
-struct RecordedDeclaration {
-  JsonValue declaration;
-  Position position;
-};
-/// The newest definition of each type that ever existed.
-std::vector<RecordedDeclaration> read_declarations(Connection& connection);
+/// Visits the newest definition of each type that ever existed, except the types in `skipped`.
+void read_declarations(Connection& connection, const std::set<std::string>& skipped,
+                       const std::function<void(JsonValue& declaration, Position)>& visit);
 
 /// Makes the entries of one type's objects in some indexes. Names an object whose entries are too
 /// long.

@@ -1,7 +1,7 @@
 #include "projections/settings/history.h"
 
 #include "events/errors.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/settings/table.h"
 #include "schema/json/protojson.h"
 #include "schema/settings/leaf_diff.h"

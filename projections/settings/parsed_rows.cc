@@ -1,6 +1,7 @@
 #include "projections/settings/parsed_rows.h"
 
 #include "events/errors.h"
+#include "projections/policies/table.h"
 #include "schema/json/protojson.h"
 
 namespace writ {
@@ -42,13 +43,26 @@ std::shared_ptr<const StoredSettings> ParsedRows::parse(const std::string& key,
   return stored;
 }
 
-void ParsedRows::keep(const std::string& key, std::int64_t version, const std::string& text,
-                      flyteidl2::settings::Settings settings) {
-  const auto stored = std::make_shared<StoredSettings>();
-  stored->settings = std::move(settings);
-  stored->version = version;
+std::shared_ptr<const StoredGuard> ParsedRows::parse_guard(const std::string& stream,
+                                                           std::int64_t version,
+                                                           const std::string& text) {
+  {
+    const std::scoped_lock lock(mutex_);
+    const Parsed* const kept = kept_.find(stream);
+    if (kept != nullptr && kept->guard->version == version && kept->text == text)
+      return kept->guard;
+  }
+  const auto stored = std::make_shared<const StoredGuard>(
+      StoredGuard{parse_policy<guard::v1::Guard>(text), version});
+  (void)stored->guard.ByteSizeLong();  // see finish
+  keep(stream, {text, nullptr, stored});
+  return stored;
+}
+
+void ParsedRows::keep(const std::string& key, const std::string& text,
+                      std::shared_ptr<const StoredSettings> stored) {
   finish(*stored);
-  keep(key, {text, stored});
+  keep(key, {text, std::move(stored)});
 }
 
 void ParsedRows::forget() {

@@ -8,6 +8,7 @@
 
 #include "events/bounded_cache.h"
 #include "flyteidl2/settings/settings_definition.pb.h"
+#include "writ/guard/v1/guard.pb.h"
 
 namespace writ {
 
@@ -18,9 +19,14 @@ struct StoredSettings {
   bool has_newer = false;  ///< A newer program stored a setting that this one does not know.
 };
 
-/// Parses records, and does not parse one again while it stays the same. It compares the stored
-/// key, version and every byte of the text; if they are the same, it returns the very same object.
-/// So no change can be missed, whoever made it. Thread-safe.
+struct StoredGuard {
+  guard::v1::Guard guard;
+  std::int64_t version = 0;
+};
+
+/// Parses records and guards, and does not parse one again while it stays the same. It compares the
+/// stored key, version and every byte of the text; if they are the same, it returns the very same
+/// object. So no change can be missed, whoever made it. Thread-safe.
 class ParsedRows {
  public:
   /// Keeps about `capacity` bytes of texts and their parsed form.
@@ -29,15 +35,19 @@ class ParsedRows {
   /// Throws CorruptLog for a record that cannot be read.
   std::shared_ptr<const StoredSettings> parse(const std::string& key, std::int64_t version,
                                               const std::string& text);
-  /// Stores the result as if `text` had been parsed: `settings` must be its content.
-  void keep(const std::string& key, std::int64_t version, const std::string& text,
-            flyteidl2::settings::Settings settings);
+  /// The same for a guard, by its stream.
+  std::shared_ptr<const StoredGuard> parse_guard(const std::string& stream, std::int64_t version,
+                                                 const std::string& text);
+  /// Stores the result as if `text` had been parsed: `stored` must be its content.
+  void keep(const std::string& key, const std::string& text,
+            std::shared_ptr<const StoredSettings> stored);
   void forget();
 
  private:
   struct Parsed {
     std::string text;
     std::shared_ptr<const StoredSettings> stored;
+    std::shared_ptr<const StoredGuard> guard = {};
   };
 
   void keep(const std::string& key, Parsed parsed);

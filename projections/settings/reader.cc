@@ -3,7 +3,10 @@
 #include <set>
 #include <unordered_map>
 
+#include "projections/settings/guards.h"
 #include "projections/settings/table.h"
+#include "schema/json/protojson.h"
+#include "schema/json/stable_bytes.h"
 
 namespace writ {
 namespace {
@@ -11,30 +14,115 @@ namespace {
 constexpr std::size_t kMostReads = 32;  // in one query: leaves some of a crowd to the other queries
 
 std::string stream_of(const std::string& key) { return std::string(kSettingsStreamPrefix) + key; }
+std::string guard_stream_of(const std::string& key) {
+  return std::string(kGuardStreamPrefix) + key;
+}
 
 std::shared_ptr<const StoredSettings> parse(ParsedRows& parsed, const std::string& key,
                                             const Latest& latest) {
   return latest ? parsed.parse(key, latest->version.value, latest->payload) : nullptr;
 }
 
+std::vector<std::string> chain_keys(const ScopeKey& key) {
+  std::vector<std::string> keys;
+  keys.reserve(3);
+  for (const ScopeKey& level : key.levels()) keys.push_back(level.storage_key());
+  return keys;
+}
+
+ChainState chain_state(const SettingsReader::Found& found) {
+  ChainState scopes(found.stored.size());
+  for (std::size_t i = 0; i < scopes.size(); ++i) scopes[i] = {found.stored[i], found.guards[i]};
+  return scopes;
+}
+
+EncodedSettings encode_settings(const Resolution& resolution, bool json) {
+  return std::make_shared<const std::string>(json ? write_json(resolution.settings)
+                                                  : stable_bytes(resolution.settings));
+}
+
 }  // namespace
+
+SettingsReader::Resolved SettingsReader::chain(const ScopeKey& key,
+                                               std::chrono::steady_clock::time_point deadline) {
+  const Found found = fetch(chain_keys(key), deadline);
+  return {chains_.find(chain_state(found), wall_clock()), found.head};
+}
+
+EncodedSettings SettingsReader::encoded(const ScopeKey& key, bool json,
+                                        std::chrono::steady_clock::time_point deadline) {
+  return encode_settings(chain(key, deadline).chain->resolution, json);
+}
+
+EncodedSettings MemoryReader::encoded(const ScopeKey& key, bool json,
+                                      std::chrono::steady_clock::time_point deadline) {
+  const std::vector<std::string> keys = chain_keys(key);
+  const auto read = cached(keys, deadline);
+  const std::string name = (json ? "j" : "b") + keys.back();
+  if (read)
+    if (auto hit = encoded_.find(name, read->latest, wall_clock())) return hit;
+  const ChainState scopes =
+      chain_state(read ? parse_all(keys, *read) : table_.fetch(keys, deadline));
+  const Resolution resolution = resolve(levels_of(scopes), wall_clock());
+  EncodedSettings result = encode_settings(resolution, json);
+  if (read) encoded_.keep(name, read->latest, resolution, result);
+  return result;
+}
+
+void SettingsReader::forget() {
+  parsed_events_->forget();
+  chains_.forget();
+}
+
+void MemoryReader::forget() {
+  SettingsReader::forget();
+  table_.forget();
+  encoded_.clear();
+}
+
+void TableReader::forget() {
+  SettingsReader::forget();
+  parsed_.forget();
+}
 
 SettingsReader::Found MemoryReader::fetch(const std::vector<std::string>& keys,
                                           std::chrono::steady_clock::time_point deadline) {
+  const auto read = cached(keys, deadline);
+  return read ? parse_all(keys, *read) : table_.fetch(keys, deadline);
+}
+
+std::optional<LogState::Found> MemoryReader::cached(
+    const std::vector<std::string>& keys, std::chrono::steady_clock::time_point deadline) {
   std::vector<std::string> streams;
-  streams.reserve(keys.size());
-  for (const std::string& key : keys) streams.push_back(stream_of(key));
-  const LogState::Found read = reader_.read(streams, deadline);
+  streams.reserve(2 * keys.size());
+  for (const std::string& key : keys) {
+    streams.push_back(stream_of(key));
+    streams.push_back(guard_stream_of(key));
+  }
+  if (const std::vector<std::string> missing = state_->missing(streams); !missing.empty()) {
+    warmer_.warm(missing);
+    return std::nullopt;
+  }
+  return reader_.read(streams, deadline);
+}
+
+SettingsReader::Found MemoryReader::parse_all(const std::vector<std::string>& keys,
+                                              const LogState::Found& read) {
   Found found{{}, read.head};
-  found.stored.reserve(keys.size());
-  for (std::size_t i = 0; i < keys.size(); ++i)
-    found.stored.push_back(parse(parsed_, keys[i], read.latest[i]));
+  found.stored.resize(keys.size());
+  found.guards.resize(keys.size());
+  for (std::size_t i = 0; i < keys.size(); ++i) {
+    found.stored[i] = parse(*parsed_events(), keys[i], read.latest[2 * i]);
+    if (const Latest& guard = read.latest[2 * i + 1])
+      found.guards[i] = parsed_events()->parse_guard(guard_stream_of(keys[i]), guard->version.value,
+                                                     guard->payload);
+  }
   return found;
 }
 
 std::shared_ptr<const StoredSettings> MemoryReader::recall(const std::string& key) {
   const auto known = state_->find({stream_of(key)});
-  return known ? parse(parsed_, key, known->latest.front()) : nullptr;
+  return known ? parse(*parsed_events(), key, known->latest.front()) : nullptr;
 }
 
 struct TableReader::Question : SharedQueries::Question {
@@ -42,10 +130,11 @@ struct TableReader::Question : SharedQueries::Question {
   Found found;
 };
 
-TableReader::TableReader(ConnectionPool& pool, std::size_t queries)
-    : pool_(pool), queries_(queries, kMostReads, [this](const auto& questions, auto deadline) {
-        run(questions, deadline);
-      }) {}
+TableReader::TableReader(ConnectionPool& pool, std::size_t queries, std::size_t parsed_bytes)
+    : pool_(pool),
+      parsed_(parsed_bytes),
+      queries_(queries, kMostReads,
+               [this](const auto& questions, auto deadline) { run(questions, deadline); }) {}
 
 SettingsReader::Found TableReader::fetch(const std::vector<std::string>& keys,
                                          std::chrono::steady_clock::time_point deadline) {
@@ -67,17 +156,23 @@ void TableReader::run(const SharedQueries::Questions& questions,
   const SettingsAtHead read = pool_.read(deadline, [&](Connection& connection) {
     return fetch_settings(connection, {keys.begin(), keys.end()});
   });
-  std::unordered_map<std::string, const SettingsRow*> rows;
+  std::unordered_map<std::string, const SettingsRow*> rows, guards;
+  for (const SettingsRow& row : read.guards) guards[row.key] = &row;
   for (const SettingsRow& row : read.rows) rows[row.key] = &row;
   for (const auto& one : questions) {
     auto& question = static_cast<Question&>(*one);
     question.found.head = read.head;
     for (const std::string& key : question.keys) {
-      const auto row = rows.find(key);
+      const auto row = rows.find(key), guard = guards.find(key);
       try {
         question.found.stored.push_back(
             row == rows.end() ? nullptr
                               : parsed_.parse(key, row->second->version, row->second->data));
+        question.found.guards.push_back(guard == guards.end()
+                                            ? nullptr
+                                            : parsed_.parse_guard(guard_stream_of(key),
+                                                                  guard->second->version,
+                                                                  guard->second->data));
       } catch (const CorruptLog&) {
         question.error = std::current_exception();
         break;

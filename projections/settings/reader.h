@@ -7,9 +7,13 @@
 
 #include "events/database/connection_pool.h"
 #include "events/database/shared_queries.h"
-#include "events/log/state_reader.h"
+#include "events/log/cache/state_reader.h"
 #include "events/types.h"
+#include "projections/settings/cache_warmer.h"
+#include "projections/settings/chain_cache.h"
+#include "projections/settings/encoded_cache.h"
 #include "projections/settings/parsed_rows.h"
+#include "schema/settings/scope.h"
 
 namespace writ {
 
@@ -18,60 +22,55 @@ class SettingsReader {
  public:
   virtual ~SettingsReader() = default;
 
-  /// The records of some keys, in their order, null where there is no record; and the head of the
-  /// log at that moment: they include everything up to there and nothing later.
+  /// The records and guards of some keys, in their order, null where there is no record; and the
+  /// head of the log at that moment: they include everything up to there and nothing later.
   struct Found {
     std::vector<std::shared_ptr<const StoredSettings>> stored;
     Position head;
+    std::vector<std::shared_ptr<const StoredGuard>> guards = {};
   };
   /// Throws DeadlineExceeded when there is no answer in time, StorageUnavailable, StorageError, and
   /// CorruptLog for a record that cannot be read.
   virtual Found fetch(const std::vector<std::string>& keys,
                       std::chrono::steady_clock::time_point deadline) = 0;
 
+  /// A scope's chain, resolved at this host's time: the same object while it stays valid. Throws as
+  /// fetch does.
+  struct Resolved {
+    std::shared_ptr<const ResolvedChain> chain;
+    Position head;
+  };
+  Resolved chain(const ScopeKey& key, std::chrono::steady_clock::time_point deadline);
+
+  /// The effective settings of that chain, as JSON or binary protobuf.
+  virtual EncodedSettings encoded(const ScopeKey& key, bool json,
+                                  std::chrono::steady_clock::time_point deadline);
+
   /// What this process knows of a key without asking the database: perhaps not the newest. Null
   /// when it knows nothing.
   virtual std::shared_ptr<const StoredSettings> recall(const std::string& /*key*/) {
     return nullptr;
   }
-  /// Stores what was just written, `text`, in its parsed form.
-  virtual void remember(const std::string& /*key*/, std::int64_t /*version*/,
-                        const std::string& /*text*/, const flyteidl2::settings::Settings&) {}
+  /// The parsed payloads of events, which write decisions share.
+  const std::shared_ptr<ParsedRows>& parsed_events() const { return parsed_events_; }
 
   /// Forgets everything that was read, because some of it may have been erased.
-  virtual void forget() = 0;
-};
-
-/// Reads from the state in memory.
-class MemoryReader final : public SettingsReader {
- public:
-  MemoryReader(std::shared_ptr<LogState> state, StateReader& reader)
-      : state_(std::move(state)), reader_(reader) {}
-
-  Found fetch(const std::vector<std::string>& keys,
-              std::chrono::steady_clock::time_point deadline) override;
-  std::shared_ptr<const StoredSettings> recall(const std::string& key) override;
-  void remember(const std::string& key, std::int64_t version, const std::string& text,
-                const flyteidl2::settings::Settings& settings) override {
-    parsed_.keep(key, version, text, settings);
-  }
-  void forget() override { parsed_.forget(); }
+  virtual void forget();
 
  private:
-  const std::shared_ptr<LogState> state_;
-  StateReader& reader_;
-  ParsedRows parsed_;
+  const std::shared_ptr<ParsedRows> parsed_events_ = std::make_shared<ParsedRows>();
+  ChainCache chains_;
 };
 
 /// Reads from the table `settings`; reads that wait share one query.
 class TableReader final : public SettingsReader {
  public:
   /// At most `queries` run at once, each on a connection of `pool`, which must lend that many.
-  TableReader(ConnectionPool& pool, std::size_t queries);
+  TableReader(ConnectionPool& pool, std::size_t queries, std::size_t parsed_bytes = 32 << 20);
 
   Found fetch(const std::vector<std::string>& keys,
               std::chrono::steady_clock::time_point deadline) override;
-  void forget() override { parsed_.forget(); }
+  void forget() override;
 
  private:
   struct Question;
@@ -81,6 +80,39 @@ class TableReader final : public SettingsReader {
   ConnectionPool& pool_;
   ParsedRows parsed_;
   SharedQueries queries_;
+};
+
+/// Reads from the cache of the log. A miss is one query on the table `settings`, and warms the
+/// cache.
+class MemoryReader final : public SettingsReader {
+ public:
+  /// `pool` and `queries` are as for TableReader. `encoded_bytes` bounds the cache of `encoded`.
+  MemoryReader(std::shared_ptr<LogState> state, StateReader& reader, ConnectionPool& pool,
+               std::size_t queries, std::size_t encoded_bytes = 32 << 20)
+      : state_(std::move(state)),
+        reader_(reader),
+        table_(pool, queries, 4 << 20),
+        encoded_(encoded_bytes),
+        warmer_(reader) {}
+
+  Found fetch(const std::vector<std::string>& keys,
+              std::chrono::steady_clock::time_point deadline) override;
+  EncodedSettings encoded(const ScopeKey& key, bool json,
+                          std::chrono::steady_clock::time_point deadline) override;
+  std::shared_ptr<const StoredSettings> recall(const std::string& key) override;
+  void forget() override;
+
+ private:
+  /// The record and the guard of each key; nothing on a cache miss.
+  std::optional<LogState::Found> cached(const std::vector<std::string>& keys,
+                                        std::chrono::steady_clock::time_point deadline);
+  Found parse_all(const std::vector<std::string>& keys, const LogState::Found& read);
+
+  const std::shared_ptr<LogState> state_;
+  StateReader& reader_;
+  TableReader table_;
+  EncodedCache encoded_;
+  CacheWarmer warmer_;
 };
 
 }  // namespace writ

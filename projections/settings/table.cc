@@ -1,6 +1,8 @@
 #include "projections/settings/table.h"
 
 #include "events/database/array_literal.h"
+#include "events/database/migrator.h"
+#include "events/errors.h"
 #include "flyteidl2/settings/settings_definition.pb.h"
 #include "projections/settings/history.h"
 #include "schema/json/protojson.h"
@@ -30,9 +32,13 @@ constexpr char kUpdateSettings[] =
     " updated_at = newer.recorded_at";
 
 // One statement, so that rows and head are from one snapshot.
-constexpr char kFetch[] =
-    "SELECT key, data::text, version FROM settings WHERE key = ANY ($1::text[])"
-    " UNION ALL (SELECT NULL, NULL, position FROM log_head ORDER BY position DESC LIMIT 1)";
+constexpr char kFetch[] = R"sql(
+SELECT key, data::text, version, 0 FROM settings WHERE key = ANY ($1::text[])
+UNION ALL
+SELECT substr(key, 7), data::text, version, 1 FROM policies WHERE key = ANY ($2::text[])
+UNION ALL
+(SELECT NULL, NULL, position, (SELECT min_program FROM schema_info)
+ FROM log_head ORDER BY position DESC LIMIT 1))sql";
 
 // One probe of the index for each domain: `;` follows `:`, so it sorts after all of a domain's
 // keys.
@@ -78,9 +84,9 @@ void prepare_settings_queries(Connection& connection) {
 
 namespace {
 
-std::string key_array(const std::vector<std::string>& keys) {
+std::string key_array(const std::vector<std::string>& keys, const std::string& prefix) {
   ArrayLiteral array;
-  for (const std::string& key : keys) array.add(key);
+  for (const std::string& key : keys) array.add(prefix + key);
   return std::move(array).take();
 }
 
@@ -98,11 +104,14 @@ SettingsRow read_row(const pqxx::row& row) {
 
 SettingsAtHead fetch_settings(Connection& connection, const std::vector<std::string>& keys) {
   SettingsAtHead found;
-  for (const pqxx::row& row : connection.exec_prepared("fetch_settings", key_array(keys))) {
-    if (row[0].is_null())
-      found.head = {row[2].as<std::int64_t>()};
+  for (const pqxx::row& row :
+       connection.exec_prepared("fetch_settings", key_array(keys, ""), key_array(keys, "guard/"))) {
+    if (!row[0].is_null())
+      (row[3].as<int>() == 0 ? found.rows : found.guards).push_back(read_row(row));
+    else if (row[3].as<int>() > kProgramNumber)
+      throw ServerTooOld();
     else
-      found.rows.push_back(read_row(row));
+      found.head = {row[2].as<std::int64_t>()};
   }
   return found;
 }

@@ -30,10 +30,12 @@ struct SettingsRow {
 /// Prepares on `connection` what fetch_settings runs. Once a connection.
 void prepare_settings_queries(Connection& connection);
 
-/// The rows of `keys`, in no order, and the head of the log at that moment, in one query. A key
-/// without a record has no row.
+/// The records and guards of `keys`, in no order, and the head of the log at that moment, in one
+/// query. A key without a record has no row. Throws StorageUnavailable if the database needs a
+/// newer server.
 struct SettingsAtHead {
   std::vector<SettingsRow> rows;
+  std::vector<SettingsRow> guards;
   Position head;
 };
 SettingsAtHead fetch_settings(Connection& connection, const std::vector<std::string>& keys);

@@ -278,6 +278,8 @@ bool equal(const Value& a, const Value& b, Evaluation& evaluation) {
     case Kind::kIp:
     case Kind::kCidr:
     case Kind::kFormat:
+    case Kind::kSemver:
+      evaluation.charge_bytes(a.get<Checked>().text.size());
       return a.get<Checked>().text == b.get<Checked>().text;
     default:
       return order(a, b, evaluation) == std::partial_ordering::equivalent;

@@ -49,6 +49,7 @@ constexpr std::array kMacros = std::to_array<MacroForm>({
     {"filter", 2, 1, Macro::Kind::kFilter},
     {"map", 2, 1, Macro::Kind::kMap},
     {"map", 3, 1, Macro::Kind::kMap},
+    {"sortBy", 2, 1, Macro::Kind::kSortBy},
     {"transformList", 3, 2, Macro::Kind::kMap},
     {"transformList", 4, 2, Macro::Kind::kMap},
     {"transformMap", 3, 2, Macro::Kind::kTransformMap},
@@ -60,7 +61,7 @@ constexpr std::array kMacros = std::to_array<MacroForm>({
 constexpr std::array kTypes = std::to_array<Kind>(
     {Kind::kNull, Kind::kBool, Kind::kInt, Kind::kUint, Kind::kDouble, Kind::kString, Kind::kBytes,
      Kind::kTimestamp, Kind::kDuration, Kind::kList, Kind::kMap, Kind::kType, Kind::kOptional,
-     Kind::kQuantity, Kind::kUrl, Kind::kIp, Kind::kCidr, Kind::kFormat});
+     Kind::kQuantity, Kind::kUrl, Kind::kIp, Kind::kCidr, Kind::kFormat, Kind::kSemver});
 
 /// What is known about a value before the evaluation.
 struct Sight {
@@ -319,7 +320,7 @@ Part Compiler::call(const Syntax& syntax, const std::string& name,
   return {std::move(step), {}};
 }
 
-/// Second arguments that are parsed only once: regular expressions and the names of time zones.
+/// Second arguments that are checked at once: regular expressions and the names of time zones.
 OwnedStep Compiler::read_literal(const Syntax& syntax, std::string_view function, OwnedStep step) {
   const Value* const value = step->constant();
   const std::string_view* const text = value == nullptr ? nullptr : value->as<std::string_view>();
@@ -331,12 +332,8 @@ OwnedStep Compiler::read_literal(const Syntax& syntax, std::string_view function
     if (pattern_size_ > kMostPatternSize) fail(syntax, "the regular expressions are too large");
     return constant_step(code_.patterns.emplace_back(std::move(pattern)).get());
   }
-  if (function.starts_with(".get") && !parse_offset(*text)) {
-    std::string file = environment_.read_zone ? environment_.read_zone(*text) : "";
-    if (!zone_offset(file, 0))
-      fail(syntax, "this time zone is not known; write an offset such as +02:00");
-    return constant_step(Checked{Kind::kZone, code_.keep(std::move(file))});
-  }
+  if (function.starts_with(".get") && !zone_offset(*text, 0))
+    fail(syntax, "this time zone is not known; write an offset such as +02:00");
   return step;
 }
 
@@ -398,7 +395,8 @@ std::optional<Part> Compiler::macro(const Syntax& syntax) {
   if (has_result) macro.result = compile(expressions.back()).step;
   locals_.resize(locals_.size() - form->variables);
   code_.functions.insert("." + syntax.name);
-  const bool keeps = form->kind == Macro::Kind::kFilter && is_list;
+  const bool keeps =
+      (form->kind == Macro::Kind::kFilter || form->kind == Macro::Kind::kSortBy) && is_list;
   return Part{macro_step(std::move(macro)), keeps ? range.sight : Sight()};
 }
 

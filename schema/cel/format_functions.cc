@@ -7,7 +7,6 @@
 #include "schema/cel/time.h"
 #include "schema/cel/url.h"
 #include "schema/formats/name_syntax.h"
-#include "schema/formats/quantity.h"
 #include "schema/text/base64.h"
 
 namespace writ::cel {
@@ -105,42 +104,10 @@ Value validate(const Value* a, Evaluation& evaluation) {
   return evaluation.make_optional(evaluation.make_list(rules));
 }
 
-Value read_quantity(const Value* a, Evaluation& evaluation) {
-  evaluation.charge(10 + a[0].get<Text>().size());
-  const auto quantity = Quantity::parse(a[0].get<Text>());
-  if (const auto* const error = std::get_if<QuantityError>(&quantity))
-    return Error{describe(*error)};
-  return Checked{Kind::kQuantity, a[0].get<Text>()};
-}
-
-std::strong_ordering compare(const Value* a, Evaluation& evaluation) {
-  const Text one = a[0].get<Checked>().text, other = a[1].get<Checked>().text;
-  evaluation.charge(20 + one.size() + other.size());
-  return std::get<Quantity>(Quantity::parse(one)) <=> std::get<Quantity>(Quantity::parse(other));
-}
-
-Value sign(const Value* a, Evaluation& evaluation) {
-  evaluation.charge(10 + a[0].get<Checked>().text.size());
-  const Quantity quantity = std::get<Quantity>(Quantity::parse(a[0].get<Checked>().text));
-  return std::int64_t{quantity.is_negative() ? -1 : quantity.is_zero() ? 0 : 1};
-}
-
 constexpr std::array kOthers = std::to_array<Function>({
     {"format.named", "s", named},
     {".validate", "fs", validate},
-    {"quantity", "s", read_quantity},
-    {"isQuantity", "s",
-     [](const Value* a, Evaluation& e) -> Value { return !read_quantity(a, e).failed(); }},
-    {"sign", "q", sign},
-    {".sign", "q", sign},
-    {".isGreaterThan", "qq",
-     [](const Value* a, Evaluation& e) -> Value { return compare(a, e) > 0; }},
-    {".isLessThan", "qq", [](const Value* a, Evaluation& e) -> Value { return compare(a, e) < 0; }},
-    {".compareTo", "qq",
-     [](const Value* a, Evaluation& e) -> Value {
-       const auto found = compare(a, e);
-       return std::int64_t{found > 0 ? 1 : found < 0 ? -1 : 0};
-     }},
+
 });
 
 template <std::size_t index>

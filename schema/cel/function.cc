@@ -10,9 +10,10 @@ namespace {
 const std::vector<Function>& all_functions() {
   static const std::vector<Function> functions = [] {
     std::vector<Function> all;
-    for (const auto& some : {operators(), conversions(), time_functions(), text_functions(),
-                             regex_functions(), optional_functions(), list_functions(),
-                             url_functions(), network_functions(), format_functions()})
+    for (const auto& some :
+         {operators(), conversions(), time_functions(), text_functions(), regex_functions(),
+          optional_functions(), list_functions(), url_functions(), network_functions(),
+          format_functions(), print_functions(), quantity_functions(), semver_functions()})
       all.insert(all.end(), some.begin(), some.end());
     std::ranges::stable_sort(all, {}, &Function::name);
     return all;

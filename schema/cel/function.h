@@ -23,6 +23,9 @@ inline constexpr std::size_t kMostArguments = 4;
 /// `+` for two values of a type that supports it; an error for others.
 Value add_values(const Value* pair, Evaluation& evaluation);
 
+/// `list` in the order of `keys`, which has one for each element.
+Value sorted_by(const List& list, const List& keys, Evaluation& evaluation);
+
 // All functions, by subject. `[?]`, `has`, macros, and methods that may not evaluate their argument
 // are not functions; `compile.cc` handles them.
 std::span<const Function> operators();
@@ -35,6 +38,9 @@ std::span<const Function> list_functions();
 std::span<const Function> url_functions();
 std::span<const Function> network_functions();
 std::span<const Function> format_functions();
+std::span<const Function> print_functions();
+std::span<const Function> quantity_functions();
+std::span<const Function> semver_functions();
 
 /// All forms of a function with this number of arguments. Empty when there is none.
 std::vector<const Function*> find_functions(std::string_view name, std::size_t arguments);

@@ -84,6 +84,82 @@ Value intersects(const Value* a, Evaluation& evaluation) {
   return false;
 }
 
+/// A list of `element(0)` to `element(size - 1)`.
+template <typename Element>
+Value generate_list(Int size, Evaluation& evaluation, const Element& element) {
+  const auto count = static_cast<std::size_t>(std::max<Int>(size, 0));
+  Value* const made = evaluation.make<Value>(count);
+  for (std::uint32_t i = 0; i < count; ++i)
+    if (made[i] = element(i); made[i].failed()) return made[i];
+  return evaluation.as_list(made, count);
+}
+
+Value reverse_list(const Value* a, Evaluation& evaluation) {
+  const List& list = a[0].get<List>();
+  return generate_list(list.size, evaluation, [&](std::uint32_t i) {
+    return element_of(list, list.size - 1 - i, evaluation);
+  });
+}
+
+Value slice_list(const Value* a, Evaluation& evaluation) {
+  const List& list = a[0].get<List>();
+  const Int begin = a[1].get<Int>(), end = a[2].get<Int>();
+  if (begin < 0 || begin > end || end > list.size)
+    return Error{"`slice` needs 0 <= start <= end <= size"};
+  return generate_list(end - begin, evaluation, [&](std::uint32_t i) {
+    return element_of(list, static_cast<std::uint32_t>(begin) + i, evaluation);
+  });
+}
+
+Value distinct_elements(const Value* a, Evaluation& evaluation) {
+  const List& list = a[0].get<List>();
+  Value* const made = evaluation.make<Value>(list.size);
+  List seen{made};
+  for (std::uint32_t i = 0; i < list.size; ++i)
+    if (const Value element = element_of(list, i, evaluation); !holds(seen, element, evaluation))
+      made[seen.size++] = element;
+  return evaluation.as_list(made, seen.size);
+}
+
+void flatten_into(const List& list, Int depth, std::vector<Value>& out, Evaluation& evaluation) {
+  evaluation.charge(list.size);
+  evaluation.charge_memory(list.size * sizeof(Value));
+  for (std::uint32_t i = 0; i < list.size; ++i) {
+    const Value element = element_of(list, i, evaluation);
+    if (depth > 0 && element.kind() == Kind::kList)
+      flatten_into(element.get<List>(), depth - 1, out, evaluation);
+    else
+      out.push_back(element);
+  }
+}
+
+Value flatten_list(const List& list, Int depth, Evaluation& evaluation) {
+  if (depth < 0) return Error{"the depth of `flatten` must not be negative"};
+  std::vector<Value> out;
+  flatten_into(list, depth, out, evaluation);
+  return evaluation.make_list(out);
+}
+
+template <bool last>
+Value end_of_list(const Value* a, Evaluation& evaluation) {
+  const List& list = a[0].get<List>();
+  if (list.size == 0) return Optional();
+  return evaluation.make_optional(element_of(list, last ? list.size - 1 : 0, evaluation));
+}
+
+Value unwrap_optionals(const Value* a, Evaluation& evaluation) {
+  const List& list = a[0].get<List>();
+  Value* const made = evaluation.make<Value>(list.size);
+  std::size_t size = 0;
+  for (std::uint32_t i = 0; i < list.size; ++i) {
+    const Value element = element_of(list, i, evaluation);
+    if (element.kind() != Kind::kOptional)
+      return Error{"only a list of optionals can be unwrapped"};
+    if (const Value* const inner = element.get<Optional>().value) made[size++] = *inner;
+  }
+  return evaluation.as_list(made, size);
+}
+
 constexpr std::array kListFunctions = std::to_array<Function>({
     {".indexOf", "la", index_of},
     {".lastIndexOf", "la", last_index_of},
@@ -91,6 +167,27 @@ constexpr std::array kListFunctions = std::to_array<Function>({
     {".max", "l", extreme<false>},
     {".isSorted", "l", is_sorted},
     {".sum", "l", sum},
+    {".reverse", "l", reverse_list},
+    {".slice", "lii", slice_list},
+    {".distinct", "l", distinct_elements},
+    {".flatten", "l",
+     [](const Value* a, Evaluation& e) { return flatten_list(a[0].get<List>(), 1, e); }},
+    {".flatten", "li",
+     [](const Value* a, Evaluation& e) {
+       return flatten_list(a[0].get<List>(), a[1].get<Int>(), e);
+     }},
+    {".sort", "l",
+     [](const Value* a, Evaluation& e) {
+       return sorted_by(a[0].get<List>(), a[0].get<List>(), e);
+     }},
+    {".first", "l", end_of_list<false>},
+    {".last", "l", end_of_list<true>},
+    {".unwrapOpt", "l", unwrap_optionals},
+    {"optional.unwrap", "l", unwrap_optionals},
+    {"lists.range", "i",
+     [](const Value* a, Evaluation& e) {
+       return generate_list(a[0].get<Int>(), e, [](std::uint32_t i) { return Int{i}; });
+     }},
     {"sets.contains", "ll",
      [](const Value* a, Evaluation& e) -> Value {
        return contains_all(a[0].get<List>(), a[1].get<List>(), e);
@@ -104,6 +201,22 @@ constexpr std::array kListFunctions = std::to_array<Function>({
 });
 
 }  // namespace
+
+Value sorted_by(const List& list, const List& keys, Evaluation& evaluation) {
+  const std::span entries(evaluation.make<Entry>(list.size), list.size);
+  for (std::uint32_t i = 0; i < list.size; ++i) {
+    entries[i] = {element_of(keys, i, evaluation), element_of(list, i, evaluation)};
+    const Value& key = entries[i].key;
+    if (key.kind() != entries[0].key.kind() ||
+        order(key, key, evaluation) != std::partial_ordering::equivalent)
+      return Error{"sorting needs values of one ordered type, without NaN"};
+  }
+  std::ranges::stable_sort(entries, [&](const Entry& a, const Entry& b) {
+    evaluation.charge(1);
+    return order(a.key, b.key, evaluation) == std::partial_ordering::less;
+  });
+  return generate_list(list.size, evaluation, [&](std::uint32_t i) { return entries[i].value; });
+}
 
 std::span<const Function> list_functions() { return kListFunctions; }
 

@@ -92,7 +92,8 @@ Value collect(const Macro& is, Rounds* rounds, Frame& frame) {
       values.push_back(value);
     }
   }
-  if (is.kind == Macro::Kind::kFilter || is.kind == Macro::Kind::kMap)
+  if (is.kind == Macro::Kind::kFilter || is.kind == Macro::Kind::kMap ||
+      is.kind == Macro::Kind::kSortBy)
     return evaluation.make_list(values);
   Entry* const made = evaluation.make<Entry>(entries.size());
   std::ranges::copy(entries, made);
@@ -111,7 +112,10 @@ OwnedStep macro_step(Macro macro) {
     if (is.kind == Macro::Kind::kAll || is.kind == Macro::Kind::kExists)
       return decide(is, &rounds, frame);
     if (is.kind == Macro::Kind::kExistsOne) return count(is, &rounds, frame);
-    return collect(is, &rounds, frame);
+    const Value collected = collect(is, &rounds, frame);
+    if (is.kind != Macro::Kind::kSortBy || collected.failed()) return collected;
+    if (range.kind() != Kind::kList) return Error{"only lists can be sorted"};
+    return sorted_by(range.get<List>(), collected.get<List>(), frame.evaluation);
   });
 }
 

@@ -1,80 +1,35 @@
-#include <arpa/inet.h>
-
-#include <algorithm>
 #include <array>
-#include <charconv>
 #include <cstdint>
 #include <optional>
 #include <string>
 
 #include "schema/cel/function.h"
+#include "schema/text/ip_address.h"
 
 namespace writ::cel {
 namespace {
 
 using Text = std::string_view;
 
-struct Address {
-  std::array<std::uint8_t, 16> bytes{};
-  unsigned size = 0;  ///< 4 or 16
-
-  bool is_v4() const { return size == 4; }
-  std::string text() const {
-    std::array<char, INET6_ADDRSTRLEN> room{};
-    return inet_ntop(is_v4() ? AF_INET : AF_INET6, bytes.data(), room.data(), room.size());
-  }
-  bool starts_with(std::initializer_list<std::uint8_t> prefix) const {
-    return std::ranges::equal(prefix, std::span(bytes).first(prefix.size()));
-  }
-  bool operator==(const Address&) const = default;
-};
-
-struct Network {
-  Address address;
-  unsigned bits = 0;
-};
+using Address = IpAddress;
+using Network = Cidr;
 
 /// An IPv4 address inside an IPv6 one is refused, as in Kubernetes.
+bool is_mapped(const Address& ip) {
+  return ip.starts_with({0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF});
+}
+
 std::optional<Address> parse_address(Text text, Evaluation& evaluation) {
   evaluation.charge(10);
-  Address address;
-  if (text.size() >= INET6_ADDRSTRLEN) return std::nullopt;
-  const std::string copy(text);
-  if (copy.find('\0') != std::string::npos) return std::nullopt;
-  if (inet_pton(AF_INET, copy.c_str(), address.bytes.data()) == 1) {
-    address.size = 4;
-    return address;
-  }
-  if (inet_pton(AF_INET6, copy.c_str(), address.bytes.data()) != 1 ||
-      address.starts_with({0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xFF, 0xFF}))
-    return std::nullopt;
-  address.size = 16;
-  return address;
+  const auto address = Address::parse(text);
+  return address && !is_mapped(*address) ? address : std::nullopt;
 }
 
 std::optional<Network> parse_network(Text text, Evaluation& evaluation) {
-  const std::size_t slash = text.find('/');
-  if (slash == Text::npos) return std::nullopt;
-  const auto address = parse_address(text.substr(0, slash), evaluation);
-  const Text bits = text.substr(slash + 1);
-  Network network;
-  const auto [end, error] = std::from_chars(bits.data(), bits.data() + bits.size(), network.bits);
-  if (!address || error != std::errc() || end != bits.data() + bits.size() ||
-      (bits.size() > 1 && bits.front() == '0') || network.bits > address->size * 8)
-    return std::nullopt;
-  network.address = *address;
-  return network;
-}
-
-/// The same with zeros after the first bits.
-Address masked(Address address, unsigned bits) {
-  for (unsigned i = 0; i < address.size; ++i, bits -= std::min(bits, 8U))
-    if (bits < 8) address.bytes[i] &= static_cast<std::uint8_t>(0xFF00U >> bits);
-  return address;
-}
-
-bool contains(const Network& network, const Address& address) {
-  return masked(network.address, network.bits) == masked(address, network.bits);
+  evaluation.charge(10);
+  const auto network = Network::parse(text);
+  const bool leading_zero = text.find("/0") != Text::npos && !text.ends_with("/0");
+  return network && !is_mapped(network->address) && !leading_zero ? network : std::nullopt;
 }
 
 Value value_of(const Address& address, Evaluation& evaluation) {
@@ -131,14 +86,14 @@ Value is(const Value* a, Evaluation& evaluation) {
 Value contains_ip(const Value* a, Evaluation& evaluation) {
   const auto address = parse_address(text_of(a[1]), evaluation);
   if (!address) return kNoAddress;
-  return contains(*parse_network(a[0].get<Checked>().text, evaluation), *address);
+  return parse_network(a[0].get<Checked>().text, evaluation)->contains(*address);
 }
 
 Value contains_cidr(const Value* a, Evaluation& evaluation) {
   const Network outer = *parse_network(a[0].get<Checked>().text, evaluation);
   const auto inner = parse_network(text_of(a[1]), evaluation);
   if (!inner) return kNoNetwork;
-  return inner->bits >= outer.bits && contains(outer, inner->address);
+  return inner->bits >= outer.bits && outer.contains(inner->address);
 }
 
 Value checked_text(const Value* a, Evaluation&) { return a[0].get<Checked>().text; }
@@ -177,7 +132,7 @@ constexpr std::array kNetworkFunctions = std::to_array<Function>({
     {".masked", "c",
      [](const Value* a, Evaluation& evaluation) {
        Network network = *parse_network(a[0].get<Checked>().text, evaluation);
-       network.address = masked(network.address, network.bits);
+       network.address = network.address.masked(network.bits);
        return value_of(network, evaluation);
      }},
     {".prefixLength", "c",

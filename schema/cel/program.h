@@ -30,9 +30,6 @@ struct Environment {
   };
   std::vector<Variable> variables;
   std::vector<LookUp> look_ups;  ///< Answered by `Evaluation::LookUp`.
-  /// Gives the file of a named time zone from the IANA database, or "". Asked for literals only;
-  /// without it, expressions can name offsets alone.
-  std::function<std::string(std::string_view name)> read_zone;
 };
 
 /// An expression that is ready to be evaluated, any number of times and by several threads.

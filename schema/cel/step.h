@@ -96,13 +96,22 @@ OwnedStep alternative_step(OwnedStep target, OwnedStep other, bool unwrap);
 OwnedStep optional_map_step(OwnedStep target, std::size_t local, OwnedStep body, bool flat);
 
 struct Macro {
-  enum class Kind { kAll, kExists, kExistsOne, kFilter, kMap, kTransformMap, kTransformEntry };
+  enum class Kind {
+    kAll,
+    kExists,
+    kExistsOne,
+    kFilter,
+    kMap,
+    kSortBy,
+    kTransformMap,
+    kTransformEntry
+  };
   Kind kind;
   bool pairs;             ///< With two variables: index and element, or key and value.
   std::size_t local = 0;  ///< Where the first variable is; the second is behind it.
   OwnedStep range;
-  OwnedStep condition;  ///< May be null for the last three.
-  OwnedStep result;     ///< Of the last three.
+  OwnedStep condition;  ///< May be null for the last four.
+  OwnedStep result;     ///< Of the last four.
 };
 OwnedStep macro_step(Macro macro);
 

@@ -214,6 +214,16 @@ Value join(const List& list, Text separator, Evaluation& evaluation) {
   return Text(begin, size);
 }
 
+Value reverse_string(const Value* a, Evaluation& evaluation) {
+  const Text text = a[0].get<Text>();
+  char* const out = evaluation.make_text(text.size());
+  for (std::size_t begin = 0, end = 1; begin < text.size(); begin = end++) {
+    while (end < text.size() && (text[end] & 0xc0) == 0x80) ++end;
+    text.copy(out + text.size() - end, end - begin, begin);
+  }
+  return Text(out, text.size());
+}
+
 constexpr std::array kTextFunctions = std::to_array<Function>({
     {"size", "a", size},
     {".size", "a", size},
@@ -264,7 +274,8 @@ constexpr std::array kTextFunctions = std::to_array<Function>({
      [](const Value* a, Evaluation& e) {
        return replace(a[0].get<Text>(), a[1].get<Text>(), a[2].get<Text>(), a[3].get<Int>(), e);
      }},
-    {".join", "l", [](const Value* a, Evaluation& e) { return join(a[0].get<List>(), "", e); }},
+    {".reverse", "s", reverse_string},
+{".join", "l", [](const Value* a, Evaluation& e) { return join(a[0].get<List>(), "", e); }},
     {".join", "ls",
      [](const Value* a, Evaluation& e) { return join(a[0].get<List>(), a[1].get<Text>(), e); }},
 });

@@ -3,8 +3,8 @@
 #include <algorithm>
 #include <array>
 #include <charconv>
-#include <chrono>
-#include "schema/text/ascii.h"
+
+#include "schema/text/rfc3339.h"
 
 namespace writ::cel {
 namespace {
@@ -13,31 +13,10 @@ constexpr std::int64_t kNanos = 1'000'000'000;
 constexpr std::int64_t kFirstSecond = -62'135'596'800;  // of the year 1
 constexpr std::int64_t kLastSecond = 253'402'300'799;   // of the year 9999
 
-/// Reads exactly this many digits from the front and removes them. -1 when they are not there.
-int take_number(std::string_view* text, std::size_t digits) {
-  int number = 0;
-  if (text->size() < digits) return -1;
-  for (const char c : text->substr(0, digits)) {
-    if (!is_digit(c)) return -1;
-    number = number * 10 + (c - '0');
-  }
-  text->remove_prefix(digits);
-  return number;
-}
-
 bool take(std::string_view* text, char c) {
   if (!text->starts_with(c)) return false;
   text->remove_prefix(1);
   return true;
-}
-
-/// Digits after a dot; digits beyond nanoseconds are dropped.
-std::int32_t take_nanos(std::string_view* text) {
-  std::int32_t nanos = 0;
-  std::int32_t unit = kNanos / 10;
-  for (; !text->empty() && is_digit(text->front()); text->remove_prefix(1), unit /= 10)
-    nanos += (text->front() - '0') * unit;
-  return nanos;
 }
 
 std::string fraction_text(std::int64_t nanos) {
@@ -50,45 +29,11 @@ std::string fraction_text(std::int64_t nanos) {
 }  // namespace
 
 std::optional<Timestamp> parse_timestamp(std::string_view text, bool date) {
-  const int year = take_number(&text, 4);
-  if (!take(&text, '-')) return std::nullopt;
-  const int month = take_number(&text, 2);
-  if (!take(&text, '-')) return std::nullopt;
-  const int day = take_number(&text, 2);
-  if (year < 1 || month < 1 || day < 1) return std::nullopt;
-  const std::chrono::year_month_day on{std::chrono::year(year),
-                                       std::chrono::month(static_cast<unsigned>(month)),
-                                       std::chrono::day(static_cast<unsigned>(day))};
-  if (!on.ok()) return std::nullopt;
-  Timestamp time{std::chrono::sys_seconds(std::chrono::sys_days(on)).time_since_epoch().count(), 0};
-  if (date) return text.empty() ? std::optional(time) : std::nullopt;
-
-  if (!take(&text, 'T')) return std::nullopt;
-  const int hour = take_number(&text, 2);
-  if (!take(&text, ':')) return std::nullopt;
-  const int minute = take_number(&text, 2);
-  if (!take(&text, ':')) return std::nullopt;
-  const int second = take_number(&text, 2);
-  if (hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 59)
+  const auto time = date ? parse_rfc3339_date(text) : parse_rfc3339(text);
+  if (!time || text.starts_with("0000") || time->seconds < kFirstSecond ||
+      time->seconds > kLastSecond)
     return std::nullopt;
-  if (take(&text, '.')) {
-    if (text.empty() || !is_digit(text.front())) return std::nullopt;
-    time.nanos = take_nanos(&text);
-  }
-  time.seconds += hour * 3600 + minute * 60 + second;
-  if (!take(&text, 'Z')) {
-    const bool west = text.starts_with('-');
-    if (!west && !text.starts_with('+')) return std::nullopt;
-    text.remove_prefix(1);
-    const int hours = take_number(&text, 2);
-    if (!take(&text, ':')) return std::nullopt;
-    const int minutes = take_number(&text, 2);
-    if (hours < 0 || hours > 23 || minutes < 0 || minutes > 59) return std::nullopt;
-    time.seconds -= (west ? -1 : 1) * (hours * 3600 + minutes * 60);
-  }
-  if (!text.empty() || time.seconds < kFirstSecond || time.seconds > kLastSecond)
-    return std::nullopt;
-  return time;
+  return Timestamp{time->seconds, time->nanos};
 }
 
 std::optional<Duration> parse_duration(std::string_view text) {
@@ -149,18 +94,7 @@ std::optional<Timestamp> add(const Timestamp& time, const Duration& duration) {
 }
 
 std::string text_of(const Timestamp& time) {
-  const std::chrono::sys_seconds second{std::chrono::seconds(time.seconds)};
-  const auto day = std::chrono::floor<std::chrono::days>(second);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss clock(second - day);
-  const auto digits = [](std::int64_t number, std::size_t count) {
-    const std::string text = std::to_string(number);
-    return std::string(count - std::min(count, text.size()), '0') + text;
-  };
-  return digits(int(date.year()), 4) + "-" + digits(unsigned(date.month()), 2) + "-" +
-         digits(unsigned(date.day()), 2) + "T" + digits(clock.hours().count(), 2) + ":" +
-         digits(clock.minutes().count(), 2) + ":" + digits(clock.seconds().count(), 2) +
-         fraction_text(time.nanos) + "Z";
+  return format_utc_second(time.seconds) + fraction_text(time.nanos) + "Z";
 }
 
 std::string text_of(const Duration& duration) {

@@ -33,12 +33,13 @@ Value get(const Value* a, Evaluation&) {
 }
 
 template <std::int64_t (*part)(const Clock&)>
-Value get_there(const Value* a, Evaluation&) {
+Value get_there(const Value* a, Evaluation& evaluation) {
   const Timestamp& time = a[0].get<Timestamp>();
-  const Checked* const named = a[1].as<Checked>();
-  const auto offset = named != nullptr ? zone_offset(named->text, time.seconds)
-                                       : parse_offset(a[1].get<std::string_view>());
-  if (!offset) return Error{"a time zone must be a literal name or an offset such as +02:00"};
+  const auto zone = a[1].get<std::string_view>();
+  if (zone != "UTC" && zone.find(':') == std::string_view::npos)
+    evaluation.charge(100);  // a system call
+  const auto offset = zone_offset(zone, time.seconds);
+  if (!offset) return Error{"a time zone must be an IANA name or an offset such as +02:00"};
   return part(Clock(time, *offset));
 }
 
@@ -69,34 +70,24 @@ constexpr std::int64_t kAll = 0;
 constexpr std::array kTimeFunctions = std::to_array<Function>({
     {".getFullYear", "t", get<year>},
     {".getFullYear", "ts", get_there<year>},
-    {".getFullYear", "tz", get_there<year>},
     {".getMonth", "t", get<month>},
     {".getMonth", "ts", get_there<month>},
-    {".getMonth", "tz", get_there<month>},
     {".getDate", "t", get<date>},
     {".getDate", "ts", get_there<date>},
-    {".getDate", "tz", get_there<date>},
     {".getDayOfMonth", "t", get<day_of_month>},
     {".getDayOfMonth", "ts", get_there<day_of_month>},
-    {".getDayOfMonth", "tz", get_there<day_of_month>},
     {".getDayOfWeek", "t", get<day_of_week>},
     {".getDayOfWeek", "ts", get_there<day_of_week>},
-    {".getDayOfWeek", "tz", get_there<day_of_week>},
     {".getDayOfYear", "t", get<day_of_year>},
     {".getDayOfYear", "ts", get_there<day_of_year>},
-    {".getDayOfYear", "tz", get_there<day_of_year>},
     {".getHours", "t", get<hours>},
     {".getHours", "ts", get_there<hours>},
-    {".getHours", "tz", get_there<hours>},
     {".getMinutes", "t", get<minutes>},
     {".getMinutes", "ts", get_there<minutes>},
-    {".getMinutes", "tz", get_there<minutes>},
     {".getSeconds", "t", get<seconds>},
     {".getSeconds", "ts", get_there<seconds>},
-    {".getSeconds", "tz", get_there<seconds>},
     {".getMilliseconds", "t", get<milliseconds>},
     {".getMilliseconds", "ts", get_there<milliseconds>},
-    {".getMilliseconds", "tz", get_there<milliseconds>},
     {".getHours", "p", total<3600 * kSecond, kAll>},
     {".getMinutes", "p", total<60 * kSecond, kAll>},
     {".getSeconds", "p", total<kSecond, kAll>},

@@ -1,5 +1,7 @@
 #include "schema/cel/token.h"
 
+#include <utf8.h>
+
 #include <algorithm>
 #include <array>
 #include <charconv>
@@ -16,19 +18,7 @@ bool begins_name(char c) { return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z
 bool is_in_name(char c) { return begins_name(c) || is_digit(c); }
 
 void append_utf8(char32_t character, std::string* text) {
-  const auto add = [&](char32_t bits) { text->push_back(static_cast<char>(bits)); };
-  if (character < 0x80) return add(character);
-  if (character < 0x800) {
-    add(0xC0 | character >> 6);
-  } else if (character < 0x10000) {
-    add(0xE0 | character >> 12);
-    add(0x80 | (character >> 6 & 0x3F));
-  } else {
-    add(0xF0 | character >> 18);
-    add(0x80 | (character >> 12 & 0x3F));
-    add(0x80 | (character >> 6 & 0x3F));
-  }
-  add(0x80 | (character & 0x3F));
+  utf8::unchecked::append(character, std::back_inserter(*text));
 }
 
 }  // namespace

@@ -18,7 +18,6 @@ std::string_view type_name(Kind kind) {
       return "double";
     case Kind::kString:
     case Kind::kPattern:
-    case Kind::kZone:
       return "string";
     case Kind::kBytes:
       return "bytes";
@@ -36,6 +35,8 @@ std::string_view type_name(Kind kind) {
       return "optional_type";
     case Kind::kQuantity:
       return "kubernetes.Quantity";
+    case Kind::kSemver:
+      return "kubernetes.Semver";
     case Kind::kUrl:
       return "kubernetes.URL";
     case Kind::kIp:

@@ -95,14 +95,13 @@ enum class Kind : char {
   kIp = 'n',
   kCidr = 'c',
   kFormat = 'f',
-  kZone = 'z',
+  kSemver = 'v',
 };
 
 /// As `type(x)` prints it.
 std::string_view type_name(Kind kind);
 
-/// A text that was parsed: a quantity, a URL, an address, a network, the name of a format, or the
-/// file of a time zone.
+/// A text that was parsed: a quantity, a URL, an address, a network or the name of a format.
 struct Checked {
   Kind kind;
   std::string_view text;

@@ -37,6 +37,7 @@ std::string escaped_name(std::string_view name) {
 }
 
 std::optional<std::string> unescaped_name(std::string_view escaped) {
+  if (is_reserved(escaped)) return std::string(escaped);
   std::string name;
   for (std::string_view rest = escaped; !rest.empty();) {
     const auto escape = std::ranges::find_if(
@@ -51,7 +52,7 @@ std::optional<std::string> unescaped_name(std::string_view escaped) {
   }
   if (name == escaped && name.size() > 4 && name.starts_with("__") && name.ends_with("__"))
     name = name.substr(2, name.size() - 4);
-  // Each name has one spelling.
+  // Each other name has one spelling.
   if (escaped_name(name) != escaped) return std::nullopt;
   return name;
 }

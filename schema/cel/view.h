@@ -41,7 +41,8 @@ struct View {
 /// escaped as in Kubernetes: `a-b` is `a__dash__b`, `namespace` is `__namespace__`.
 std::string escaped_name(std::string_view name);
 
-/// The name that a field has in JSON. Nothing when `escaped_name` never gives this text.
+/// The name that a field has in JSON. Nothing when `escaped_name` never gives this text, except
+/// that a reserved word also stands for itself.
 std::optional<std::string> unescaped_name(std::string_view escaped);
 
 /// Whether the language reserves this word: a field can have this name, but no variable or

@@ -38,6 +38,9 @@ JsonValue read_plain(const std::string& text, int line) {
   static const re2::RE2 untruth("n|N|no|No|NO|off|Off|OFF|false|False|FALSE");
   static const re2::RE2 infinite("[-+]?\\.(inf|Inf|INF)|\\.(nan|NaN|NAN)");
   static const re2::RE2 fraction("[-+]?(\\.[0-9]+|[0-9]+(\\.[0-9]*)?)([eE][-+]?[0-9]+)?");
+  if (std::string_view("+-.0123456789").find(text.front()) == std::string_view::npos &&
+      text.size() > 5)
+    return text;
   if (re2::RE2::FullMatch(text, truth)) return true;
   if (re2::RE2::FullMatch(text, untruth)) return false;
   if (re2::RE2::FullMatch(text, infinite)) throw BadDocument(line, "JSON has no " + text);

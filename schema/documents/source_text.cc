@@ -28,6 +28,7 @@ constexpr Lookalike kOddPunctuation[] = {
 };
 
 std::optional<std::string> find_any(std::string_view text, std::span<const Lookalike> lookalikes) {
+  if (std::ranges::none_of(text, [](char c) { return (c & 0x80) != 0; })) return std::nullopt;
   for (const auto& [character, name, replacement] : lookalikes)
     if (text.find(character) != std::string_view::npos)
       return "the line has " + std::string(name) + "; replace it with " + std::string(replacement);

@@ -39,6 +39,7 @@ DocumentNode::Kind scalar_kind(const std::string& tag, bool plain, int line) {
 /// libyaml takes quadratic time in their number.
 void limit_tag_directives(std::string_view text) {
   constexpr int kMaxDirectives = 100;
+  if (text.find("%TAG") == std::string_view::npos) return;
   static const re2::RE2 directive("(?m)(?:^|[\u0085\u2028\u2029])%TAG");
   re2::StringPiece rest(text.data(), text.size());
   for (int count = 1; re2::RE2::FindAndConsume(&rest, directive); ++count)
@@ -51,7 +52,9 @@ class YamlEvents {
  public:
   /// Bytes of a legacy code page become U+FFFD, which is harmless in a comment.
   YamlEvents(std::string_view text, DocumentBuilder* builder)
-      : is_unicode_(is_utf8(text)), input_(valid_utf8(text)), builder_(builder) {
+      : is_unicode_(is_utf8(text)),
+        input_(is_unicode_ ? std::string(text) : valid_utf8(text)),
+        builder_(builder) {
     if (yaml_parser_initialize(&parser_) == 0) throw std::bad_alloc();
     yaml_parser_set_input_string(&parser_, reinterpret_cast<const yaml_char_t*>(text_.data()),
                                  text_.size());

@@ -256,20 +256,33 @@ std::string Quantity::canonical() const {
 }
 
 Quantity Quantity::minus(const Quantity& other) const {
-  Quantity difference;
+  Quantity difference = other >= *this ? Quantity() : plus(other.negated());
   difference.format_ = format_;
-  if (other >= *this) return difference;
-  difference.nanos_ = nanos_;
-  int borrowed = 0;
-  for (std::size_t i = 1; i <= nanos_.size(); ++i) {
-    char& digit = difference.nanos_[nanos_.size() - i];
-    const int taken = i <= other.nanos_.size() ? other.nanos_[other.nanos_.size() - i] - '0' : 0;
-    const int left = digit - '0' - taken - borrowed;
-    borrowed = left < 0 ? 1 : 0;
-    digit = static_cast<char>('0' + left + 10 * borrowed);
-  }
-  strip_leading_zeros(&difference.nanos_);
   return difference;
+}
+
+Quantity Quantity::plus(const Quantity& other) const {
+  if (compare_magnitudes(nanos_, other.nanos_) < 0) return other.plus(*this);
+  const int sign = negative_ == other.negative_ ? 1 : -1;
+  Quantity sum;
+  sum.nanos_ = "0" + nanos_;
+  int carry = 0;
+  for (std::size_t i = 1; i <= sum.nanos_.size(); ++i) {
+    char& digit = sum.nanos_[sum.nanos_.size() - i];
+    const int added = i <= other.nanos_.size() ? other.nanos_[other.nanos_.size() - i] - '0' : 0;
+    const int total = digit - '0' + sign * added + carry;
+    carry = total < 0 ? -1 : total / 10;
+    digit = static_cast<char>('0' + total - 10 * carry);
+  }
+  strip_leading_zeros(&sum.nanos_);
+  sum.negative_ = negative_ && !sum.is_zero();
+  return sum;
+}
+
+Quantity Quantity::negated() const {
+  Quantity opposite = *this;
+  opposite.negative_ = !negative_ && !is_zero();
+  return opposite;
 }
 
 std::strong_ordering Quantity::operator<=>(const Quantity& other) const {

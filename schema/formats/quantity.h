@@ -63,6 +63,12 @@ class Quantity {
   /// is negative.
   Quantity minus(const Quantity& other) const;
 
+  /// The exact sum, in decimal notation, which has no cap.
+  Quantity plus(const Quantity& other) const;
+  Quantity negated() const;
+  /// The digits of the magnitude in nano-units; "" for zero.
+  const std::string& nanos() const { return nanos_; }
+
   /// Compares the numbers exactly and ignores the format: `1` equals `1000m`.
   std::strong_ordering operator<=>(const Quantity& other) const;
   bool operator==(const Quantity& other) const {

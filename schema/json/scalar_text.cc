@@ -1,10 +1,10 @@
 #include "schema/json/scalar_text.h"
 
 #include <charconv>
-#include <chrono>
 #include <cmath>
 #include <limits>
 #include "schema/text/ascii.h"
+#include "schema/text/rfc3339.h"
 
 namespace writ::protojson {
 namespace {
@@ -51,16 +51,6 @@ std::optional<Number> from_text(std::string_view text) {
   return number;
 }
 
-/// Exactly `count` digits at the front of `rest`, removed.
-std::optional<int> take_number(std::string_view* rest, std::size_t count) {
-  if (rest->size() < count) return std::nullopt;
-  std::string_view digits = rest->substr(0, count);
-  if (take_digits(&digits).size() != count) return std::nullopt;
-  const auto number = from_text<int>(rest->substr(0, count));
-  rest->remove_prefix(count);
-  return number;
-}
-
 /// An optional dot and 1 to 9 digits, as nanoseconds.
 std::optional<std::int32_t> take_fraction(std::string_view* rest) {
   if (!take(rest, '.')) return 0;
@@ -80,51 +70,6 @@ std::string format_fraction(std::int32_t nanos) {
     digits.resize(6);
   }
   return "." + digits;
-}
-
-/// `Z` or `+hh:mm`, as seconds east of UTC.
-std::optional<std::int64_t> take_offset(std::string_view* rest) {
-  if (take(rest, 'Z')) return 0;
-  const bool west = rest->starts_with('-');
-  if (!west && !rest->starts_with('+')) return std::nullopt;
-  rest->remove_prefix(1);
-  const auto hours = take_number(rest, 2);
-  if (!hours || !take(rest, ':')) return std::nullopt;
-  const auto minutes = take_number(rest, 2);
-  if (!minutes || *hours > 23 || *minutes > 59) return std::nullopt;
-  const std::int64_t seconds = *hours * 3600 + *minutes * 60;
-  return west ? -seconds : seconds;
-}
-
-/// `yyyy-mm-dd` as seconds since 1970.
-std::optional<std::int64_t> take_date(std::string_view* rest) {
-  const auto year = take_number(rest, 4);
-  if (!year || !take(rest, '-')) return std::nullopt;
-  const auto month = take_number(rest, 2);
-  if (!month || !take(rest, '-')) return std::nullopt;
-  const auto day = take_number(rest, 2);
-  if (!day) return std::nullopt;
-  const std::chrono::year_month_day date{std::chrono::year(*year),
-                                         std::chrono::month(static_cast<unsigned>(*month)),
-                                         std::chrono::day(static_cast<unsigned>(*day))};
-  if (!date.ok()) return std::nullopt;
-  return std::chrono::sys_seconds(std::chrono::sys_days(date)).time_since_epoch().count();
-}
-
-/// `hh:mm:ss` as seconds.
-std::optional<std::int64_t> take_clock(std::string_view* rest) {
-  const auto hours = take_number(rest, 2);
-  if (!hours || !take(rest, ':')) return std::nullopt;
-  const auto minutes = take_number(rest, 2);
-  if (!minutes || !take(rest, ':')) return std::nullopt;
-  const auto seconds = take_number(rest, 2);
-  if (!seconds || *hours > 23 || *minutes > 59 || *seconds > 59) return std::nullopt;
-  return *hours * 3600 + *minutes * 60 + *seconds;
-}
-
-void append_padded(std::string* out, unsigned number, std::size_t width) {
-  const std::string digits = std::to_string(number);
-  out->append(width - digits.size(), '0').append(digits);
 }
 
 }  // namespace
@@ -160,19 +105,14 @@ std::optional<double> parse_double(std::string_view text) {
 }
 
 std::optional<TimeParts> parse_timestamp(std::string_view text) {
-  const auto date = take_date(&text);
-  if (!date || !take(&text, 'T')) return std::nullopt;
-  const auto clock = take_clock(&text);
-  if (!clock) return std::nullopt;
-  const auto nanos = take_fraction(&text);
-  if (!nanos) return std::nullopt;
-  const auto offset = take_offset(&text);
-  if (!offset || !text.empty()) return std::nullopt;
-  const TimeParts time{*date + *clock - *offset, *nanos};
-  if (time.seconds < kMinTimestampSeconds || time.seconds > kMaxTimestampSeconds) {
+  const auto time = parse_rfc3339(text);
+  if (!time || time->seconds < kMinTimestampSeconds || time->seconds > kMaxTimestampSeconds)
     return std::nullopt;
-  }
-  return time;
+  // ProtoJSON requires upper case and at most nine fractional digits.
+  std::string_view fraction = text.substr(text.find(':') + 6);
+  if (text.find_first_of("tz") != std::string_view::npos || !take_fraction(&fraction))
+    return std::nullopt;
+  return TimeParts{time->seconds, time->nanos};
 }
 
 std::optional<std::string> format_timestamp(TimeParts time) {
@@ -180,18 +120,7 @@ std::optional<std::string> format_timestamp(TimeParts time) {
       time.nanos < 0 || time.nanos >= kNanosPerSecond) {
     return std::nullopt;
   }
-  const std::chrono::sys_seconds moment{std::chrono::seconds(time.seconds)};
-  const auto day = std::chrono::floor<std::chrono::days>(moment);
-  const std::chrono::year_month_day date(day);
-  const std::chrono::hh_mm_ss clock(moment - day);
-  std::string out;
-  append_padded(&out, static_cast<unsigned>(static_cast<int>(date.year())), 4);
-  append_padded(&(out += '-'), static_cast<unsigned>(date.month()), 2);
-  append_padded(&(out += '-'), static_cast<unsigned>(date.day()), 2);
-  append_padded(&(out += 'T'), static_cast<unsigned>(clock.hours().count()), 2);
-  append_padded(&(out += ':'), static_cast<unsigned>(clock.minutes().count()), 2);
-  append_padded(&(out += ':'), static_cast<unsigned>(clock.seconds().count()), 2);
-  return out + format_fraction(time.nanos) + "Z";
+  return format_utc_second(time.seconds) + format_fraction(time.nanos) + "Z";
 }
 
 std::optional<TimeParts> parse_duration(std::string_view text) {

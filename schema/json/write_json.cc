@@ -9,6 +9,7 @@
 #include <memory>
 #include <stdexcept>
 
+#include "flyteidl2/settings/settings_definition.pb.h"
 #include "schema/json/message_type.h"
 #include "schema/json/protojson.h"
 #include "schema/json/scalar_text.h"
@@ -191,6 +192,20 @@ std::string key_text(const pb::Message& entry, const Field& field) {
 }
 
 void MessageWriter::write_map(const pb::Message& message, const Field& field) {
+  // Reflection would first copy every entry into a message of its own, and keep those.
+  using flyteidl2::settings::StringMap;
+  if (const auto* const map = pb::DynamicCastToGenerated<StringMap>(&message)) {
+    std::vector<std::pair<std::string_view, std::string_view>> sorted(map->entries().begin(),
+                                                                      map->entries().end());
+    std::sort(sorted.begin(), sorted.end());
+    writer_.StartObject();
+    for (const auto& [key, value] : sorted) {
+      write_key(key);
+      write_text(value);
+    }
+    writer_.EndObject();
+    return;
+  }
   const pb::Reflection* reflection = field.owner->reflection(message);
   std::vector<std::pair<std::string, const pb::Message*>> entries;
   const int size = reflection->FieldSize(message, field.descriptor);

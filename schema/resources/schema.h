@@ -50,6 +50,14 @@ class Schema {
 
   /// As it was read; null for the schema that accepts everything.
   const JsonValue& declaration() const;
+  /// The same, without keeping its parsed form in memory.
+  JsonValue copy_declaration() const;
+  std::string_view declaration_text() const;
+
+  bool has_defaults() const;
+  /// Prunes and defaults without validating. False when no default was missing, or they are too
+  /// large: then discard `object`.
+  bool fill_defaults(JsonValue& object, const ReserveMemory& reserve = {}) const;
 
   /// How expressions see a whole object, with all of its metadata.
   std::shared_ptr<const cel::View> view() const;

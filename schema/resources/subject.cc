@@ -25,7 +25,9 @@ ResourceSubject ResourceSubject::parse(std::string_view text) {
   ResourceSubject subject{std::string(text.substr(0, first)), std::string(rest.substr(0, second)),
                           std::string(name)};
   const bool named = second < rest.size();
-  const bool good = is_type(subject.type) && (!named || is_resource_name(name)) &&
+  const bool good = is_type(subject.type) &&
+                    (!named || is_resource_name(name) ||
+                     (subject.type == "namespaces.v1.core" && is_namespace(name))) &&
                     (is_namespace(subject.name_space) || (rest.empty() && first == text.size()) ||
                      (named && subject.name_space.empty()));
   if (good) return subject;

@@ -13,9 +13,9 @@ struct ResourceType {
   std::string plural;   ///< `notes`
 
   /// `apiVersion` in its objects: `personal.example/v1alpha1`.
-  std::string api_version() const { return group + "/" + version; }
+  std::string api_version() const { return group.empty() ? version : group + "/" + version; }
   /// Its name in the log and for the audit commands: `notes.v1alpha1.personal.example`.
-  std::string id() const { return plural + "." + version + "." + group; }
+  std::string id() const { return plural + "." + version + "." + (group.empty() ? "core" : group); }
 };
 
 }  // namespace writ

@@ -1,9 +1,11 @@
 #include "schema/runs/apply.h"
 
+#include <array>
 #include <utility>
 
 #include "schema/runs/container_resources.h"
 #include "schema/runs/devices.h"
+#include "schema/runs/locks.h"
 #include "schema/runs/pod_resources.h"
 #include "schema/runs/pod_template.h"
 #include "schema/runs/resource_rules.h"
@@ -15,6 +17,7 @@ namespace {
 void apply_to_task(const ResolvedSettings& resolved, const ResourceRules& rules,
                    const std::string& path, flyteidl2::core::TaskTemplate* task,
                    Explained* explained) {
+  enforce_locks(resolved, path, task, explained);
   AskedDevices devices;
   if (task->has_container()) {
     devices.any =
@@ -44,6 +47,7 @@ Explained apply_settings(const ReadySettings& settings, flyteidl2::task::RunSpec
   const ResolvedSettings& resolved = settings.resolved;
   const ResourceRules& rules = settings.rules;
   explained.warnings = settings.warnings;
+  enforce_locks(resolved, run, &explained);
   const std::string own_template = run->default_settings().pod_template_name();
   apply_run_fields(resolved, run, &explained);
   apply_run_maps(resolved, run, &explained);
@@ -59,7 +63,10 @@ Explained apply_settings(const ReadySettings& settings, flyteidl2::task::RunSpec
 
 Explained apply_settings(const std::vector<Level>& chain, flyteidl2::task::RunSpec* run,
                          TaskTemplates* tasks, google::protobuf::Arena* arena) {
-  return apply_settings(ReadySettings(chain), run, tasks, arena);
+  std::array<ChainLevel, 3> levels;
+  for (const Level& level : chain)
+    levels.at(static_cast<std::size_t>(level.scope)).settings = level.settings;
+  return apply_settings(ReadySettings(levels, resolve(levels, {})), run, tasks, arena);
 }
 
 }  // namespace writ

@@ -21,8 +21,8 @@ using TaskTemplates = google::protobuf::RepeatedPtrField<flyteidl2::core::TaskTe
 /// The settings in effect at the end of a chain, broadest first, prepared for any number of runs.
 /// Depends only on the chain, and keeps no reference to it. Immutable; must not move.
 struct ReadySettings {
-  explicit ReadySettings(const std::vector<Level>& chain)
-      : resolved(chain), rules(resource_rules(resolved, &warnings)) {}
+  ReadySettings(ScopeChain chain, Resolution resolution)
+      : resolved(chain, std::move(resolution)), rules(resource_rules(resolved, &warnings)) {}
 
   std::vector<std::string> warnings;  ///< About the settings themselves; part of every answer.
   const ResolvedSettings resolved;
@@ -30,8 +30,8 @@ struct ReadySettings {
 };
 
 /// Applies settings to a run and its tasks, by the rules of schema/runs/README.md. The caller's own
-/// values win, except over the ceilings of `task_resource.max`. Depends only on its arguments;
-/// applying it again changes nothing.
+/// values win, except over locks and the ceilings of `task_resource.max`. Depends only on its
+/// arguments; applying it again changes nothing.
 ///
 /// When the result has violations, do not use the run and the tasks. The changes are allocated on
 /// `arena`, if there is one. Throws what `keep_going` throws.
@@ -39,7 +39,7 @@ Explained apply_settings(const ReadySettings& settings, flyteidl2::task::RunSpec
                          TaskTemplates* tasks, google::protobuf::Arena* arena = nullptr,
                          KeepGoing keep_going = {});
 
-/// The same, for a chain that is used once.
+/// The same, for a chain without guards that is used once.
 Explained apply_settings(const std::vector<Level>& chain, flyteidl2::task::RunSpec* run,
                          TaskTemplates* tasks, google::protobuf::Arena* arena = nullptr);
 

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "flyteidl2/settings/settings_definition.pb.h"
-#include "schema/settings/merge.h"
+#include "schema/settings/resolve.h"
 
 namespace writ {
 
@@ -31,13 +31,14 @@ struct ResolvedEntry {
 /// The settings in effect at the end of a chain. Immutable; must not move.
 class ResolvedSettings {
  public:
-  /// `chain` is broadest first, as for `merge`; it may be deleted afterwards.
-  explicit ResolvedSettings(const std::vector<Level>& chain);
+  /// `chain` may be deleted afterwards.
+  ResolvedSettings(ScopeChain chain, Resolution resolution);
   ResolvedSettings(const ResolvedSettings&) = delete;
   ResolvedSettings& operator=(const ResolvedSettings&) = delete;
 
   /// Merged: each leaf has its `scope_level`.
-  const flyteidl2::settings::Settings& settings() const { return settings_; }
+  const flyteidl2::settings::Settings& settings() const { return resolution_.settings; }
+  const Resolution& resolution() const { return resolution_; }
 
   /// The entries of a map in the order of their keys; none when its state is not VALUE. Each has
   /// the scope that sets this entry, while the map's own `scope_level` is the last scope that sets
@@ -48,8 +49,8 @@ class ResolvedSettings {
   const Entries& environment_variables() const { return environment_variables_; }
 
  private:
-  const flyteidl2::settings::Settings settings_;
-  const Entries labels_, annotations_, environment_variables_;
+  const Resolution resolution_;
+  Entries labels_, annotations_, environment_variables_;
 };
 
 /// The value of a text setting; null when it has none or is empty, which also means "none".

@@ -7,19 +7,20 @@ namespace {
 
 namespace pb = google::protobuf;
 
-void visit_leaves(const pb::Message& message, const std::string& prefix,
-                  const std::function<void(const Leaf&)>& visit) {
+void list_leaves(const pb::Message& message, const std::string& prefix, LeafList* list) {
+  const pb::Reflection* const reflection = message.GetReflection();
   std::vector<const pb::FieldDescriptor*> present;
   // ListFields orders by number.
-  message.GetReflection()->ListFields(message, &present);
+  reflection->ListFields(message, &present);
+  if (present.empty()) list->has_empty_group = true;
   for (const pb::FieldDescriptor* field : present) {
     if (field->cpp_type() != pb::FieldDescriptor::CPPTYPE_MESSAGE || field->is_repeated()) continue;
-    const pb::Message& child = message.GetReflection()->GetMessage(message, field);
+    const pb::Message& child = reflection->GetMessage(message, field);
     std::string path = prefix + field->name();
-    if (const auto shape = leaf_shape(*child.GetDescriptor())) {
-      visit(Leaf{std::move(path), field, &child, *shape});
+    if (const auto shape = leaf_shape(*field->message_type())) {
+      list->leaves.push_back({std::move(path), field, &child, *shape, leaf_state(child, *shape)});
     } else {
-      visit_leaves(child, path + ".", visit);
+      list_leaves(child, path + ".", list);
     }
   }
 }
@@ -67,7 +68,13 @@ int leaf_state(const pb::Message& leaf, const LeafShape& shape) {
 }
 
 void for_each_leaf(const pb::Message& settings, const std::function<void(const Leaf&)>& visit) {
-  visit_leaves(settings, "", visit);
+  const LeafList list(settings);
+  for (const Leaf& leaf : list.leaves) visit(leaf);
+}
+
+LeafList::LeafList(const pb::Message& settings) {
+  leaves.reserve(12);
+  list_leaves(settings, "", this);
 }
 
 }  // namespace writ

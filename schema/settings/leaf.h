@@ -41,14 +41,23 @@ struct Leaf {
   /// The leaf itself, e.g. a QuantitySetting.
   const google::protobuf::Message* message;
   LeafShape shape;
+  int state_number;
 
   /// A number that SettingState may not know.
-  int state() const { return leaf_state(*message, shape); }
+  int state() const { return state_number; }
   bool has_value() const { return state() == flyteidl2::settings::SETTING_STATE_VALUE; }
 };
 
 /// Calls `visit` for every leaf present in `settings`, whatever its state, in field-number order.
 void for_each_leaf(const google::protobuf::Message& settings,
                    const std::function<void(const Leaf&)>& visit);
+
+/// One walk of a tree, for validation, pruning and comparison to share.
+struct LeafList {
+  explicit LeafList(const google::protobuf::Message& settings);
+
+  std::vector<Leaf> leaves;  ///< As for_each_leaf visits them.
+  bool has_empty_group = false;
+};
 
 }  // namespace writ

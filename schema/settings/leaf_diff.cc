@@ -37,19 +37,6 @@ pb::Value default_of(const pb::FieldDescriptor& field) {
   return value;
 }
 
-LeafValue value_of(const Leaf& leaf) {
-  LeafValue out;
-  out.set_state(static_cast<flyteidl2::settings::SettingState>(leaf.state()));
-  if (!leaf.has_value() || leaf.shape.is_string_map()) return out;
-  pb::Struct whole;
-  if (read_json(write_json(*leaf.message), &whole, JsonMode::kStored).error)
-    throw std::logic_error("a setting has no JSON form: " + leaf.path);
-  const auto found = whole.fields().find(leaf.shape.value->json_name());
-  *out.mutable_value() =
-      found != whole.fields().end() ? found->second : default_of(*leaf.shape.value);
-  return out;
-}
-
 void add_entries(const Leaf& leaf, std::vector<LeafEntry>& out) {
   const auto& map = static_cast<const flyteidl2::settings::StringMap&>(
       leaf.message->GetReflection()->GetMessage(*leaf.message, leaf.shape.value));
@@ -90,6 +77,24 @@ std::string meant(const std::string& path, const std::vector<std::string>& names
 
 }  // namespace
 
+LeafValue describe_leaf(const Leaf& leaf) {
+  LeafValue out;
+  out.set_state(static_cast<flyteidl2::settings::SettingState>(leaf.state()));
+  if (!leaf.has_value() || leaf.shape.is_string_map()) return out;
+  if (leaf.shape.value->type() == pb::FieldDescriptor::TYPE_STRING) {
+    out.mutable_value()->set_string_value(
+        leaf.message->GetReflection()->GetString(*leaf.message, leaf.shape.value));
+    return out;
+  }
+  pb::Struct whole;
+  if (read_json(write_json(*leaf.message), &whole, JsonMode::kStored).error)
+    throw std::logic_error("a setting has no JSON form: " + leaf.path);
+  const auto found = whole.fields().find(leaf.shape.value->json_name());
+  *out.mutable_value() =
+      found != whole.fields().end() ? found->second : default_of(*leaf.shape.value);
+  return out;
+}
+
 void omit_large_value(LeafValue* value) {
   const pb::Value& whole = value->value();
   const std::size_t bytes =
@@ -108,7 +113,7 @@ std::vector<LeafEntry> leaf_entries(const flyteidl2::settings::Settings& setting
   std::vector<LeafEntry> entries;
   for_each_leaf(settings, [&](const Leaf& leaf) {
     if (leaf.state() == SETTING_STATE_INHERIT) return;
-    entries.push_back({leaf.path, leaf.path, value_of(leaf)});
+    entries.push_back({leaf.path, leaf.path, describe_leaf(leaf)});
     if (leaf.shape.is_string_map() && leaf.has_value()) add_entries(leaf, entries);
   });
   return entries;
@@ -175,10 +180,16 @@ void add_changed_entries(const std::string& path, const Entries& before, const E
 }  // namespace
 
 std::vector<std::string> changed_paths(const fs::Settings& before, const fs::Settings& after) {
+  return changed_paths(before, LeafList(after));
+}
+
+std::vector<std::string> changed_paths(const fs::Settings& before, const LeafList& after) {
   std::vector<std::string> paths;
+  auto next = after.leaves.begin();  // in the order of all_settings
   for (const Setting& setting : all_settings()) {
     const pb::Message* const old_leaf = setting.find_in(before);
-    const pb::Message* const new_leaf = setting.find_in(after);
+    const pb::Message* const new_leaf =
+        next != after.leaves.end() && next->path == setting.path ? (next++)->message : nullptr;
     if (old_leaf == nullptr && new_leaf == nullptr) continue;
     const auto state_of = [&](const pb::Message* leaf) {
       return leaf == nullptr ? SETTING_STATE_INHERIT : leaf_state(*leaf, setting.shape);

@@ -5,9 +5,12 @@
 #include <vector>
 
 #include "flyteidl2/settings/settings_definition.pb.h"
+#include "schema/settings/leaf.h"
 #include "writ/audit/v1/audit.pb.h"
 
 namespace writ {
+
+struct LeafList;
 
 /// Settings as a list: each leaf that is not INHERIT by its path, e.g. `task_resource.max.gpu`, and
 /// each entry of a map after the map itself, e.g. `labels["team"]`. In the order of the fields,
@@ -18,6 +21,9 @@ struct LeafEntry {
   audit::v1::LeafValue value;
 };
 std::vector<LeafEntry> leaf_entries(const flyteidl2::settings::Settings& settings);
+
+/// The state of a leaf and, unless it is a map, its value.
+audit::v1::LeafValue describe_leaf(const Leaf& leaf);
 
 /// Replaces a value of more than 4 KiB by its size.
 void omit_large_value(audit::v1::LeafValue* value);
@@ -33,6 +39,8 @@ std::vector<audit::v1::LeafChange> diff_settings(const flyteidl2::settings::Sett
 /// index of changes stores. Ten times as fast.
 std::vector<std::string> changed_paths(const flyteidl2::settings::Settings& before,
                                        const flyteidl2::settings::Settings& after);
+std::vector<std::string> changed_paths(const flyteidl2::settings::Settings& before,
+                                       const LeafList& after);
 
 /// The path of the leaf that `path` is, or of the map that it is an entry of.
 std::string_view leaf_of_path(std::string_view path);

@@ -61,4 +61,21 @@ bool prune_group(pb::Message* group) {
 
 void prune(flyteidl2::settings::Settings* settings) { prune_group(settings); }
 
+bool is_pruned(const LeafList& list) {
+  for (const Leaf& leaf : list.leaves) {
+    const pb::Reflection* const reflection = leaf.message->GetReflection();
+    const auto has = [&](const pb::FieldDescriptor* field) {
+      return reflection->HasField(*leaf.message, field);
+    };
+    const pb::FieldDescriptor* const value = leaf.shape.value;
+    if (leaf.state() == flyteidl2::settings::SETTING_STATE_INHERIT || has(leaf.shape.scope_level) ||
+        (!leaf.has_value() && has(value)))
+      return false;
+    if (value->message_type() != nullptr && has(value) &&
+        reflection->GetMessage(*leaf.message, value).ByteSizeLong() == 0)
+      return false;
+  }
+  return !list.has_empty_group;
+}
+
 }  // namespace writ

@@ -1,6 +1,7 @@
 #pragma once
 
 #include "flyteidl2/settings/settings_definition.pb.h"
+#include "schema/settings/leaf.h"
 
 namespace writ {
 
@@ -8,5 +9,8 @@ namespace writ {
 /// `scope_level`, the value of UNSET leaves and unknown fields, then every empty message. Pruning
 /// twice changes nothing more.
 void prune(flyteidl2::settings::Settings* settings);
+
+/// True only if `prune` would remove nothing but unknown fields.
+bool is_pruned(const LeafList& list);
 
 }  // namespace writ

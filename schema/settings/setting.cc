@@ -32,8 +32,9 @@ std::string Setting::description() const { return steps.back()->options().GetExt
 const pb::Message* Setting::find_in(const fs::Settings& settings) const {
   const pb::Message* message = &settings;
   for (const pb::FieldDescriptor* step : steps) {
-    if (!message->GetReflection()->HasField(*message, step)) return nullptr;
-    message = &message->GetReflection()->GetMessage(*message, step);
+    const pb::Reflection* const reflection = message->GetReflection();
+    if (!reflection->HasField(*message, step)) return nullptr;
+    message = &reflection->GetMessage(*message, step);
   }
   return message;
 }

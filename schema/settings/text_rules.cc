@@ -1,6 +1,7 @@
 #include "schema/settings/text_rules.h"
 
 #include <algorithm>
+#include <map>
 #include <string>
 
 #include "schema/formats/name_syntax.h"
@@ -59,7 +60,9 @@ std::string hint(const OptionNames& names, const std::string& value) {
 void check_enum_option(const Leaf& leaf, const pb::FieldDescriptor& field, const std::string& value,
                        Violations* violations) {
   const EnumOptionRule& rule = rules_of(field).enum_option();
-  const OptionNames names = option_names(rule);
+  thread_local std::map<const EnumOptionRule*, OptionNames> known;
+  OptionNames& names = known[&rule];
+  if (names.allowed.empty()) names = option_names(rule);
   if (std::count(names.allowed.begin(), names.allowed.end(), value) != 0) return;
   violations->push_back({leaf.path + "." + field.name(),
                          "invalid " + shown_path(leaf) + " " + field.name() + " " +
@@ -75,12 +78,14 @@ void check_texts(const std::vector<Leaf>& leaves, Violations* violations) {
     const schema::v1::TextRule& rule = rules_of(*leaf.field).text();
     const std::string value = text_value(leaf);
     if (value.empty()) continue;
-    const std::string start = "invalid " + shown_path(leaf) + " " + shown_value(value) + ": must ";
+    const auto start = [&] {
+      return "invalid " + shown_path(leaf) + " " + shown_value(value) + ": must ";
+    };
     const auto& allowed = rule.allowed();
     if (const auto broken = broken_syntax(rule.syntax(), value); !broken.empty()) {
-      violations->push_back({leaf.path, start + std::string(broken)});
+      violations->push_back({leaf.path, start() + std::string(broken)});
     } else if (!allowed.empty() && std::count(allowed.begin(), allowed.end(), value) == 0) {
-      violations->push_back({leaf.path, start + "be " + listed(allowed)});
+      violations->push_back({leaf.path, start() + "be " + listed(allowed)});
     }
   }
 }

@@ -52,9 +52,12 @@ std::vector<Violation> validate_key(const st::SettingsKey* key) {
 }
 
 std::vector<Violation> validate_settings(const st::Settings* settings) {
+  return validate_settings(settings, settings ? LeafList(*settings).leaves : std::vector<Leaf>());
+}
+
+std::vector<Violation> validate_settings(const st::Settings* settings,
+                                         const std::vector<Leaf>& leaves) {
   if (!settings) return {{"settings", "settings is required"}};
-  std::vector<Leaf> leaves;
-  for_each_leaf(*settings, [&](const Leaf& leaf) { leaves.push_back(leaf); });
   Violations violations;
   check_nul(*settings, leaves, &violations);
   check_states(leaves, &violations);

@@ -7,6 +7,8 @@
 
 namespace writ {
 
+struct Leaf;
+
 /// Checks that there is a key, that a project has a domain, and that each segment is well-formed,
 /// in this order. Returns every violation; show the first one. `key` may be null (absent).
 std::vector<Violation> validate_key(const flyteidl2::settings::SettingsKey* key);
@@ -19,5 +21,8 @@ std::vector<Violation> validate_key(const flyteidl2::settings::SettingsKey* key)
 /// The options of the fields define what is allowed (writ/schema/v1/rules.proto). A leaf is checked
 /// only when its state is VALUE; U+0000 is refused everywhere.
 std::vector<Violation> validate_settings(const flyteidl2::settings::Settings* settings);
+/// The same, given its leaves.
+std::vector<Violation> validate_settings(const flyteidl2::settings::Settings* settings,
+                                         const std::vector<Leaf>& leaves);
 
 }  // namespace writ

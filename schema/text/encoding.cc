@@ -47,10 +47,12 @@ std::string decode_text_file(std::string_view bytes) {
   }
   std::string text;
   text.reserve(bytes.size());
+  const bool has_returns = bytes.find('\r') != std::string_view::npos;
   while (!bytes.empty()) {
     // Concatenated files have a mark at the start of each part.
     while (bytes.starts_with(kByteOrderMark)) bytes.remove_prefix(kByteOrderMark.size());
-    const std::size_t end = std::min(bytes.find_first_of("\r\n"), bytes.size());
+    const std::size_t end =
+        std::min(has_returns ? bytes.find_first_of("\r\n") : bytes.find('\n'), bytes.size());
     text += bytes.substr(0, end);
     bytes.remove_prefix(end);
     if (bytes.empty()) break;

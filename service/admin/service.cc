@@ -11,13 +11,14 @@
 
 #include "events/database/connection.h"
 #include "events/errors.h"
-#include "events/log/erasure.h"
-#include "events/log/history.h"
+#include "events/log/integrity/erasure.h"
+#include "events/log/read/history.h"
 #include "projections/replay/changed_paths_check.h"
 #include "projections/replay/export.h"
 #include "projections/replay/rebuild.h"
 #include "projections/replay/verify.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
+#include "service/audit/point.h"
 #include "writ/admin/v1/admin.pb.h"
 
 namespace writ {
@@ -32,7 +33,6 @@ constexpr std::size_t kErasureBytes = 2048;  // what one takes in memory
 constexpr std::size_t kLinesBytes = 256 * 1024;
 
 std::uint64_t number(std::int64_t value) { return static_cast<std::uint64_t>(value); }
-std::uint64_t number(Position position) { return number(position.value); }
 std::string bytes(const Digest& digest) { return std::string(bytes_of(digest)); }
 
 /// Thrown to stop a long task when its caller has gone.
@@ -254,6 +254,7 @@ admin::v1::EraseResponse erase(const AdminSources& sources, const RequestContext
                          !index_comes_along(sources, context)};
   command.bytes = kErasureBytes;
   command.actor = context.caller.name;
+  command.detail = context.caller.attribution();
   command.reason = reason;
   command.request_id = context.request_id;
   command.idempotency_key = context.idempotency_key;

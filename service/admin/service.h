@@ -4,7 +4,7 @@
 #include <vector>
 
 #include "events/database/connection_pool.h"
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "projections/changes/changed_paths.h"
 #include "service/audit/checkpoints.h"
 #include "service/rpc/router.h"

@@ -1,60 +1,78 @@
 #include "service/audit/blame.h"
 
+#include <algorithm>
 #include <map>
 
 #include "events/database/array_literal.h"
 #include "projections/resources/table.h"
+#include "projections/settings/guards.h"
 #include "schema/json/pointer.h"
 #include "schema/resources/object_diff.h"
+#include "schema/settings/guard_diff.h"
+#include "service/api/proto_time.h"
 #include "service/rpc/error.h"
-#include "service/settings/proto_time.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {
 namespace {
 
 using audit::v1::BlamedLeaf;
-using audit::v1::LeafValue;
-using flyteidl2::settings::SETTING_STATE_UNSET;
 
 constexpr std::size_t kMaxBlameBytes = 16 << 20;  // of an answer
 
-/// One value at one scope.
-struct Said {
-  const StoredAt* by;
-  LeafValue value;
-};
+/// Builds blamed leaves, and collects the look-ups that complete their origins.
+class BlameDraft {
+ public:
+  explicit BlameDraft(const ChainAt& chain) : chain_(chain) {}
 
-/// The value in effect, and the ones it hides from readable records, broadest first.
-struct Effective {
-  std::string path;
-  std::string leaf;
-  std::vector<Said> said;  // the last one is in effect
-};
-
-/// The same as merge does, but remembers the scopes. A scalar comes from the last scope that sets
-/// it; an entry of a map from the last scope that has it, unless a scope in between unset the whole
-/// map.
-std::vector<Effective> effective_entries(const std::vector<StoredAt>& chain) {
-  std::vector<Effective> all;
-  std::map<std::string, std::size_t> places;
-  std::map<std::string, bool> taken_back;  // entries below an UNSET
-  for (const StoredAt& one : chain) {
-    for (const LeafEntry& entry : leaf_entries(one.settings)) {
-      if (entry.path == entry.leaf && entry.value.state() == SETTING_STATE_UNSET)
-        for (const Effective& known : all)
-          if (known.leaf == entry.path && known.path != entry.path) taken_back[known.path] = true;
-      const auto [place, added] = places.try_emplace(entry.path, all.size());
-      if (added) all.push_back({entry.path, entry.leaf, {}});
-      std::vector<Said>& said = all[place->second].said;
-      // Hidden from here on, so shown only to callers who may read the record.
-      if (!said.empty() && !said.back().by->readable) said.pop_back();
-      said.push_back({&one, entry.value});
-      taken_back[entry.path] = false;
+  void add(const guard::v1::EffectiveValue& value, BlamedLeaf* leaf) {
+    const guard::v1::Constraint& constraint = value.constraint();
+    const std::string& path = value.path();
+    leaf->set_path(path);
+    *leaf->mutable_value() = value.value();
+    if (constraint.has_exception()) {
+      *leaf->mutable_value()->mutable_expires() = constraint.exception().expires();
+      ask(kExceptionAspect, path, value.scope_level(), leaf->mutable_origin());
+    } else if (path.ends_with(']') && !value.value().has_value()) {  // kept out of a locked map
+      ask(kLockAspect, constraint.lock(), constraint.locked_at(), leaf->mutable_origin());
+    } else {
+      ask("", path, value.scope_level(), leaf->mutable_origin());
     }
+    for (const guard::v1::StoredValue& stored : value.hidden()) {
+      audit::v1::HiddenLeaf* const hidden = leaf->add_hidden();
+      *hidden->mutable_value() = stored.value();
+      ask("", path, stored.scope_level(), hidden->mutable_origin());
+    }
+    if (constraint.has_requested()) *leaf->mutable_requested() = constraint.requested();
+    if (constraint.lock().empty()) return;
+    *leaf->mutable_lock()->mutable_value() = constraint.limit();
+    ask(kLockAspect, constraint.lock(), constraint.locked_at(),
+        leaf->mutable_lock()->mutable_origin());
   }
-  std::erase_if(all, [&](const Effective& one) { return taken_back[one.path]; });
-  return all;
+
+  std::vector<StreamPath> wanted;
+  std::vector<audit::v1::Origin*> origins;  // one for each of `wanted`
+
+ private:
+  void ask(const std::string& aspect, const std::string& path,
+           flyteidl2::settings::ScopeLevel level, audit::v1::Origin* origin) {
+    const ScopeKey& key = chain_.scopes.at(static_cast<std::size_t>(level)).key;
+    wanted.push_back({(aspect.empty() ? settings_stream(key) : guard_stream(key)).value,
+                      aspect_path(aspect, path)});
+    origin->set_scope_level(level);
+    origins.push_back(origin);
+  }
+
+  const ChainAt& chain_;
+};
+
+/// A map that has a value only through an exception for an entry has no origin of its own.
+bool is_implied_map(const ChainAt& chain, const guard::v1::EffectiveValue& value) {
+  const Setting* const setting = find_setting(value.path());
+  return setting != nullptr && setting->shape.is_string_map() &&
+         setting->state_in(
+             chain.scopes.at(static_cast<std::size_t>(value.scope_level())).settings) !=
+             value.value().state();
 }
 
 void fill_origin(const EventMetadata& event, audit::v1::Origin* origin) {
@@ -62,24 +80,18 @@ void fill_origin(const EventMetadata& event, audit::v1::Origin* origin) {
   origin->set_version(static_cast<std::uint64_t>(event.version.value));
   origin->set_actor(event.actor);
   origin->set_reason(event.reason);
+  for (const auto& [name, value] : event.detail) {
+    if (name == kProposerDetail) origin->set_proposer(value);
+    if (name == kApproversDetail) origin->set_approvers(value);
+  }
   *origin->mutable_time() = to_proto(event.recorded_at);
-}
-
-void fill_origin(const std::optional<EventMetadata>& event, const Said& said,
-                 const std::string& path, audit::v1::Origin* origin) {
-  if (!event)
-    throw CorruptLog("the index of changes has nothing about " + path + " of " +
-                     said.by->key.storage_key());
-  origin->set_scope_level(
-      static_cast<flyteidl2::settings::ScopeLevel>(static_cast<int>(said.by->key.scope())));
-  fill_origin(*event, origin);
 }
 
 /// Counts the size of an answer.
 class AnswerSize {
  public:
-  void add(const BlamedLeaf& leaf) {
-    bytes_ += leaf.ByteSizeLong();
+  void add(const google::protobuf::Message& part) {
+    bytes_ += part.ByteSizeLong();
     if (bytes_ > kMaxBlameBytes)
       throw ConnectError(Code::kResourceExhausted,
                          "the answer would take more than 16 MiB; name a path to ask for a part");
@@ -91,31 +103,32 @@ class AnswerSize {
 
 }  // namespace
 
-audit::v1::BlameResponse blame_chain(const LastChanges& last_changes,
-                                     const std::vector<StoredAt>& chain, Position position,
+audit::v1::BlameResponse blame_chain(const LastChanges& last_changes, const ChainAt& chain,
                                      const PathFilter& filter) {
-  std::vector<Effective> effective = effective_entries(chain);
-  std::erase_if(effective, [&](const Effective& one) { return !filter.matches(one.path); });
-  std::vector<StreamPath> wanted;
-  for (const Effective& one : effective)
-    for (const Said& said : one.said)
-      wanted.push_back({settings_stream(said.by->key).value, one.path});
-  const std::vector<std::optional<EventMetadata>> events = last_changes(wanted);
+  std::vector<guard::v1::EffectiveValue> values = chain.visible_values();
+  std::map<std::string, std::size_t> ranks;  // by first mention, broadest scope first
+  for (const StoredAt& one : chain.scopes)
+    for (const LeafEntry& entry : leaf_entries(one.settings))
+      ranks.emplace(entry.path, ranks.size());
+  for (const auto& value : values) ranks.emplace(value.path(), ranks.size());
+  std::ranges::sort(values, {}, [&](const auto& value) { return ranks.at(value.path()); });
   audit::v1::BlameResponse response;
-  response.set_position(static_cast<std::uint64_t>(position.value));
-  auto event = events.begin();
+  response.set_position(number(chain.position));
+  BlameDraft draft(chain);
+  for (const guard::v1::EffectiveValue& value : values)
+    if (filter.matches(value.path()) && !is_implied_map(chain, value))
+      draft.add(value, response.add_leaves());
+  const std::vector<std::optional<EventMetadata>> events = last_changes(draft.wanted);
   AnswerSize size;
-  for (const Effective& one : effective) {
-    BlamedLeaf& leaf = *response.add_leaves();
-    leaf.set_path(one.path);
-    for (const Said& said : one.said) {
-      const bool in_effect = &said == &one.said.back();
-      audit::v1::HiddenLeaf* hidden = in_effect ? nullptr : leaf.add_hidden();
-      *(in_effect ? leaf.mutable_value() : hidden->mutable_value()) = said.value;
-      fill_origin(*event++, said, one.path,
-                  in_effect ? leaf.mutable_origin() : hidden->mutable_origin());
-    }
-    size.add(leaf);
+  size.add(response);
+  for (std::size_t i = 0; i < events.size(); ++i) {
+    const auto& [stream, path] = draft.wanted[i];
+    if (!events[i])
+      throw CorruptLog("the index of changes has nothing about " + path + " of " +
+                       stream.substr(stream.find('/') + 1));
+    fill_origin(*events[i], draft.origins[i]);
+    if (stream.starts_with(kGuardStreamPrefix)) draft.origins[i]->clear_version();
+    size.add(*draft.origins[i]);
   }
   return response;
 }

@@ -18,10 +18,9 @@ using LastChanges =
     std::function<std::vector<std::optional<EventMetadata>>(const std::vector<StreamPath>&)>;
 
 /// For each setting in effect at the end of `chain`, and each entry of a map, the event that last
-/// set it, and the values it hides in readable records. `chain` is that of `position`. Throws
+/// set it, and the values it hides in readable records. Throws
 /// resource_exhausted for more than 16 MiB, because each may have a long reason.
-audit::v1::BlameResponse blame_chain(const LastChanges& last_changes,
-                                     const std::vector<StoredAt>& chain, Position position,
+audit::v1::BlameResponse blame_chain(const LastChanges& last_changes, const ChainAt& chain,
                                      const PathFilter& filter);
 
 /// The same for one resource and its parts at or below `path`, a JSON Pointer. Where the log can no

@@ -4,21 +4,22 @@
 #include <charconv>
 #include <chrono>
 
-#include "events/log/past.h"
+#include "events/log/read/past.h"
 #include "events/proof/envelope_reader.h"
 #include "events/sha256.h"
 #include "projections/resources/history.h"
 #include "projections/resources/type_indexes.h"
+#include "projections/settings/guards.h"
 #include "schema/json/json_diff.h"
 #include "schema/json/parsed_size.h"
 #include "schema/json/protojson.h"
 #include "schema/settings/validate.h"
 #include "schema/text/base64.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "service/audit/subject.h"
 #include "service/rpc/error.h"
 #include "service/rpc/memory_reservation.h"
-#include "service/settings/proto_time.h"
-#include "service/settings/requests.h"
 
 namespace writ {
 namespace {
@@ -155,7 +156,9 @@ ChangeHead head_of(const std::vector<StreamKind>& kinds, const EventMetadata& ev
   Change& change = head.change;
   if (history.name) history.name(event.stream.value, &change);
   change.set_position(static_cast<std::uint64_t>(event.position.value));
-  change.set_version(static_cast<std::uint64_t>(event.version.value));
+  // Clients take the version beside a key for that of the scope's record.
+  if (!change.has_key() || !event.stream.value.starts_with(kPolicyStreamPrefix))
+    change.set_version(static_cast<std::uint64_t>(event.version.value));
   change.set_type(event.type);
   change.set_actor(event.actor);
   change.set_reason(event.reason);
@@ -172,6 +175,10 @@ Change to_change(const std::vector<StreamKind>& kinds, const EventInHistory& one
     // Earlier releases stored the full name, whatever its namespace.
     (*change.mutable_detail())[name] =
         name == kMadeRoomFor ? visible_name(change.resource(), value) : value;
+  if (const auto left = change.detail().find(kRemainingDetail); left != change.detail().end()) {
+    change.set_remaining(static_cast<std::uint32_t>(std::stoul(left->second)));
+    change.mutable_detail()->erase(kRemainingDetail);
+  }
   change.set_erased(!event.payload || (one.previous.value != 0 && !one.previous_payload));
   const KindHistory& history = history_of(kinds, event.stream.value);
   if (!change.erased() && history.tell) history.tell(one, &change);
@@ -239,6 +246,10 @@ bool ChangeMatcher::wants(const EventMetadata& event, const Change& change,
                           const std::string& instance) const {
   const auto position = static_cast<std::uint64_t>(event.position.value);
   return (instance.empty() || instance == instance_) && covers(change) &&
+         event.type.starts_with(filter_.type()) &&
+         (!filter_.emergency() || event.detail.contains(kEmergencyDetail)) &&
+         // A proposal changes no setting.
+         !(has_path() && event.stream.value.starts_with(kProposalStreamPrefix)) &&
          (filter_.actor().empty() || event.actor == filter_.actor()) &&
          (!since_ || event.recorded_at >= *since_) && (!until_ || event.recorded_at < *until_) &&
          position >= filter_.from_position() &&
@@ -278,13 +289,12 @@ HistoryQuery ChangeMatcher::query() const {
   if (resource_) return query_of_resources();
   HistoryQuery query;
   const bool one_record = key_ && (!filter_.below() || key_->scope() == Scope::kProject);
-  if (one_record) query.stream = settings_stream(*key_).value;
+  if (one_record) query.stream = key_->storage_key();
   if (has_path()) {
-    query.by = one_record ? By::kStreamPaths : By::kPaths;
+    query.by = one_record ? By::kScopePaths : By::kPaths;
     query.values = path_.index_paths();
   } else if (one_record) {
-    query.by = By::kStream;
-    query.values = {query.stream};
+    query.by = By::kScope;
   } else if (!filter_.actor().empty()) {
     query.by = By::kActor;
     query.values = {filter_.actor()};

@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "events/log/stream_kind.h"
 #include "schema/resources/subject.h"
 #include "schema/settings/leaf_diff.h"

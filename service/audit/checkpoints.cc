@@ -2,7 +2,7 @@
 
 #include <utility>
 
-#include "events/log/continuity.h"
+#include "events/log/integrity/continuity.h"
 #include "events/proof/tiles.h"
 #include "service/rpc/error.h"
 

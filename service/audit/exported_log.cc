@@ -7,15 +7,17 @@
 #include "events/proof/envelope_reader.h"
 #include "projections/changes/changed_paths.h"
 #include "projections/replay/export_check.h"
+#include "projections/settings/guards.h"
 #include "projections/settings/history.h"
 #include "projections/settings/table.h"
+#include "schema/settings/guard_diff.h"
 #include "schema/settings/leaf_diff.h"
 #include "schema/settings/validate.h"
+#include "service/api/requests.h"
 #include "service/audit/blame.h"
 #include "service/audit/changes.h"
 #include "service/audit/service.h"
 #include "service/rpc/error.h"
-#include "service/settings/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {
@@ -35,6 +37,7 @@ RecordedEvent event_of(const EventLine& line) {
   event.reason = envelope.reason;
   event.request_id = envelope.request;
   event.command_id = envelope.command;
+  event.detail = envelope.detail;
   event.payload = line.payload;
   event.payload_salt = line.salt;
   event.envelope = line.envelope;
@@ -135,22 +138,28 @@ Position ExportedLog::resolve(const audit::v1::Point& point, const ScopeKey& key
 }
 
 StoredAt ExportedLog::record_at(const ScopeKey& key, Position position) const {
-  StoredAt stored{key, std::nullopt, {}, true};
-  const std::vector<Position> events = events_of(settings_stream(key).value, position);
-  if (events.empty()) return stored;
-  stored.event = event_at(events.back());
-  if (!stored.event->payload)
-    throw ConnectError(Code::kFailedPrecondition,
-                       "the content at position " + std::to_string(events.back().value) +
-                           " was erased on purpose; ask for a later point");
-  stored.settings = settings_of(*stored.event->payload, events.back());
+  const auto newest = [&](const StreamName& stream) -> std::optional<RecordedEvent> {
+    const std::vector<Position> events = events_of(stream.value, position);
+    if (events.empty()) return std::nullopt;
+    RecordedEvent event = event_at(events.back());
+    if (!event.payload)
+      throw ConnectError(Code::kFailedPrecondition,
+                         "the content at position " + std::to_string(events.back().value) +
+                             " was erased on purpose; ask for a later point");
+    return event;
+  };
+  StoredAt stored{key, newest(settings_stream(key)), {}, true};
+  if (stored.event) stored.settings = settings_of(*stored.event->payload, stored.event->position);
+  if (const auto event = newest(guard_stream(key))) parse_policy(*event->payload, &stored.guard);
   return stored;
 }
 
-std::vector<StoredAt> ExportedLog::chain_at(const ScopeKey& key, Position position) const {
+ChainAt ExportedLog::chain_at(const ScopeKey& key, const audit::v1::Point& point,
+                              const std::string& path) const {
+  const Position position = resolve(point, key, path);
   std::vector<StoredAt> chain;
   for (const ScopeKey& level : key.levels()) chain.push_back(record_at(level, position));
-  return chain;
+  return {std::move(chain), point, position, [&] { return event_at(position).recorded_at; }};
 }
 
 audit::v1::ListChangesResponse ExportedLog::list_changes(
@@ -190,7 +199,8 @@ audit::v1::GetEventResponse ExportedLog::get_event(
 
 audit::v1::BlameResponse ExportedLog::blame(const audit::v1::BlameRequest& request) const {
   const ScopeKey key = key_in(request);
-  const Position position = resolve(request.at(), key, "at");
+  const ChainAt chain = chain_at(key, request.at(), "at");
+  const Position position = chain.position;
   // Sorted by stream, so that each event is read once, however many settings it changed.
   const auto last_changes = [&](const std::vector<StreamPath>& wanted) {
     std::vector<std::optional<EventMetadata>> found(wanted.size());
@@ -208,25 +218,26 @@ audit::v1::BlameResponse ExportedLog::blame(const audit::v1::BlameRequest& reque
         if (!event.previous_payload) event.previous = {};  // then everything in it counts as new
         const audit::v1::Change change = to_change(kinds_, event, head_of(kinds_, event.event));
         std::set<std::string> changed;
-        for (const audit::v1::LeafChange& leaf : change.leaves()) changed.insert(leaf.path());
+        for (const audit::v1::LeafChange& leaf : change.leaves())
+          changed.insert(aspect_path(leaf.aspect(), leaf.path()));
         for (std::size_t i = 0; i < wanted.size(); ++i)
           if (is_open(wanted[i]) && changed.contains(wanted[i].path)) found[i] = event.event;
       }
     }
     return found;
   };
-  return blame_chain(last_changes, chain_at(key, position), position, PathFilter(request.path()));
+  return blame_chain(last_changes, chain, PathFilter(request.path()));
 }
 
 audit::v1::DiffResponse ExportedLog::diff(const audit::v1::DiffRequest& request) const {
   const ScopeKey key = key_in(request);
-  const auto settings_at = [&](Position position) {
-    return request.effective() ? merge_chain(chain_at(key, position))
-                               : record_at(key, position).settings;
-  };
+  if (request.effective()) {
+    const ChainAt before = chain_at(key, request.from(), "from");
+    return difference(before, chain_at(key, request.to(), "to"));
+  }
   const Position from = resolve(request.from(), key, "from");
   const Position to = resolve(request.to(), key, "to");
-  return difference(from, settings_at(from), to, settings_at(to));
+  return difference(from, record_at(key, from), to, record_at(key, to));
 }
 
 }  // namespace writ

@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "events/event.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "events/log/stream_kind.h"
 #include "projections/replay/export_lines.h"
 #include "schema/settings/scope.h"
@@ -45,7 +45,8 @@ class ExportedLog {
   Position resolve(const audit::v1::Point& point, const ScopeKey& key,
                    const std::string& path) const;
   StoredAt record_at(const ScopeKey& key, Position position) const;
-  std::vector<StoredAt> chain_at(const ScopeKey& key, Position position) const;
+  ChainAt chain_at(const ScopeKey& key, const audit::v1::Point& point,
+                   const std::string& path) const;
 
   ExportLines lines_;
   const std::vector<StreamKind>& kinds_;

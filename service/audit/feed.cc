@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "events/errors.h"
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 
 namespace writ {
 namespace {

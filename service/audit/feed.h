@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
-#include "events/log/follower.h"
-#include "events/log/history.h"
+#include "events/log/read/follower.h"
+#include "events/log/read/history.h"
 #include "service/audit/changes.h"
 #include "service/rpc/message_stream.h"
 #include "writ/audit/v1/audit.pb.h"

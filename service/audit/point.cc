@@ -1,9 +1,11 @@
 #include "service/audit/point.h"
 
+#include <algorithm>
 #include <limits>
 
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
+#include "projections/settings/guards.h"
 #include "projections/settings/history.h"
 #include "service/audit/changes.h"
 #include "service/rpc/error.h"
@@ -89,8 +91,16 @@ std::vector<StoredAt> stored_at(Connection& connection, const Caller& caller,
     stored.push_back({key, std::nullopt, {}, caller.may(Role::kAuditor, key)});
     streams.push_back(settings_stream(key).value);
   }
+  for (const ScopeKey& key : keys) streams.push_back(guard_stream(key).value);
   std::vector<std::optional<RecordedEvent>> events = read_states(connection, streams, position);
   for (std::size_t i = 0; i < stored.size(); ++i) {
+    if (const auto& event = events[keys.size() + i]) {
+      if (!event->payload)
+        throw_erased(connection, caller, *event, "the guardrails of " + told(keys[i]),
+                     stored[i].readable);
+      parse_policy(*event->payload, &stored[i].guard);
+      stored[i].guard_version = event->version;
+    }
     if (!events[i]) continue;
     stored[i].settings = stored_settings(connection, caller, keys[i], *events[i]);
     stored[i].event = std::move(events[i]);
@@ -144,21 +154,49 @@ flyteidl2::settings::Settings stored_settings(Connection& connection, const Call
   return settings_of(*event.payload, event.position);
 }
 
-std::vector<StoredAt> chain_at(Connection& connection, const Caller& caller, const ScopeKey& key,
-                               Position position) {
-  return stored_at(connection, caller, key.levels(), position);
+ChainAt::ChainAt(std::vector<StoredAt> stored, const audit::v1::Point& point, Position at,
+                 const std::function<Timestamp()>& recorded_at)
+    : position(at), scopes(std::move(stored)) {
+  const bool has_exceptions = std::ranges::any_of(
+      scopes, [](const StoredAt& one) { return one.guard.exceptions_size() > 0; });
+  Timestamp time = wall_clock();
+  if (point.has_time())
+    time = checked_time(point.time(), "time");
+  else if (has_exceptions && point.at_case() != audit::v1::Point::AT_NOT_SET)
+    time = recorded_at();
+  resolution = resolve(levels(), time);
+}
+
+std::vector<ChainLevel> ChainAt::levels() const {
+  std::vector<ChainLevel> chain;
+  for (const StoredAt& one : scopes) chain.push_back({&one.settings, &one.guard});
+  return chain;
+}
+
+std::vector<guard::v1::EffectiveValue> ChainAt::visible_values() const {
+  const auto is_readable = [&](int level) {
+    return scopes.at(static_cast<std::size_t>(level)).readable;
+  };
+  std::vector<guard::v1::EffectiveValue> values = effective_values(levels(), resolution);
+  for (guard::v1::EffectiveValue& value : values) {
+    for (int i = value.hidden_size() - 1; i >= 0; --i)
+      if (!is_readable(value.hidden(i).scope_level())) value.mutable_hidden()->DeleteSubrange(i, 1);
+    if (value.constraint().capped() && !is_readable(value.constraint().requested_at()))
+      value.mutable_constraint()->clear_requested();
+  }
+  return values;
+}
+
+ChainAt chain_at(Connection& connection, const Caller& caller, const ScopeKey& key,
+                 const audit::v1::Point& point, const std::string& path) {
+  const Position position = resolve_point(connection, point, key, path);
+  return {stored_at(connection, caller, key.levels(), position), point, position,
+          [&] { return read_event(connection, position).recorded_at; }};
 }
 
 StoredAt record_at(Connection& connection, const Caller& caller, const ScopeKey& key,
                    Position position) {
   return std::move(stored_at(connection, caller, {key}, position).front());
-}
-
-flyteidl2::settings::Settings merge_chain(const std::vector<StoredAt>& chain) {
-  std::vector<Level> levels;
-  for (const StoredAt& one : chain)
-    if (one.event) levels.push_back({one.key.scope(), &one.settings});
-  return merge(levels);
 }
 
 }  // namespace writ

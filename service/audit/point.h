@@ -1,11 +1,12 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <string>
 #include <vector>
 
-#include "events/log/history.h"
-#include "schema/settings/merge.h"
+#include "events/log/read/history.h"
+#include "schema/settings/resolve.h"
 #include "schema/settings/scope.h"
 #include "service/rpc/caller.h"
 #include "writ/audit/v1/audit.pb.h"
@@ -51,19 +52,33 @@ struct StoredAt {
   /// Whether the caller may read the whole record. If not, show only what is in effect at the
   /// narrower scope that the caller asked for.
   bool readable = false;
+  guard::v1::Guard guard = {};
+  StreamVersion guard_version = {};
 };
 
-/// The chain of `key` at `position`, broadest first, each scope once. Throws what stored_settings
-/// throws.
-std::vector<StoredAt> chain_at(Connection& connection, const Caller& caller, const ScopeKey& key,
-                               Position position);
+/// A scope's chain at a point, resolved.
+struct ChainAt {
+  /// Exceptions expire by the time that `point` asks for: its own, now, or `recorded_at()`, which
+  /// is that of the event at `at`.
+  ChainAt(std::vector<StoredAt> stored, const audit::v1::Point& point, Position at,
+          const std::function<Timestamp()>& recorded_at);
+
+  std::vector<ChainLevel> levels() const;
+  /// Without the overruled values of records that the caller may not read.
+  std::vector<guard::v1::EffectiveValue> visible_values() const;
+
+  Position position;
+  std::vector<StoredAt> scopes;  ///< Broadest first.
+  Resolution resolution;
+};
+
+/// Throws what resolve_point and stored_settings throw.
+ChainAt chain_at(Connection& connection, const Caller& caller, const ScopeKey& key,
+                 const audit::v1::Point& point, const std::string& path);
 
 /// Only the record of `key` at `position`, without the scopes above it. Throws what stored_settings
 /// throws.
 StoredAt record_at(Connection& connection, const Caller& caller, const ScopeKey& key,
                    Position position);
-
-/// The settings in effect then: merged in the same way as the current ones.
-flyteidl2::settings::Settings merge_chain(const std::vector<StoredAt>& chain);
 
 }  // namespace writ

@@ -1,10 +1,10 @@
 #include "service/audit/proof.h"
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "events/proof/tiles.h"
+#include "service/api/requests.h"
 #include "service/audit/changes.h"
 #include "service/audit/point.h"
-#include "service/settings/requests.h"
 #include "writ/audit/v1/audit.pb.h"
 
 namespace writ {

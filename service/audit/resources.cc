@@ -1,11 +1,11 @@
 #include "events/errors.h"
 #include "schema/resources/object_diff.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "service/audit/blame.h"
 #include "service/audit/point.h"
 #include "service/audit/service.h"
 #include "service/audit/subject.h"
-#include "service/settings/proto_time.h"
-#include "service/settings/requests.h"
 #include "writ/settings/v1/errors.pb.h"
 
 namespace writ {
@@ -113,7 +113,7 @@ audit::v1::RevertResponse AuditService::revert_resource(const RequestContext& co
                                                         const audit::v1::RevertRequest& request) {
   const ToldRecord record = resource_record(context, request.resource(), request.has_key());
   const ResourceSubject subject = ResourceSubject::parse(request.resource());
-  const auto definitions = sources_.resources.definitions();
+  const auto definitions = sources_.resources.types().refresh(context.deadline);
   const KnownDefinition* const type = definitions->find_id(subject.type);
   if (type == nullptr)
     throw ConnectError(Code::kFailedPrecondition, "the type " + subject.type + " is not served");

@@ -1,14 +1,17 @@
 #include "service/audit/service.h"
 
 #include "projections/settings/table.h"
+#include "schema/settings/guard_diff.h"
 #include "schema/settings/leaf_diff.h"
+#include "schema/settings/merge.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
 #include "service/audit/blame.h"
 #include "service/audit/changes.h"
 #include "service/audit/point.h"
 #include "service/audit/subject.h"
 #include "service/identity/method_access.h"
-#include "service/settings/proto_time.h"
-#include "service/settings/requests.h"
+#include "service/settings/submit.h"
 
 namespace writ {
 namespace {
@@ -86,14 +89,21 @@ audit::v1::GetEventResponse to_response(const std::vector<StreamKind>& kinds,
   return response;
 }
 
-audit::v1::DiffResponse difference(Position from, const flyteidl2::settings::Settings& before,
-                                   Position to, const flyteidl2::settings::Settings& after) {
+audit::v1::DiffResponse difference(Position from, const StoredAt& before, Position to,
+                                   const StoredAt& after) {
   audit::v1::DiffResponse response;
   response.set_from_position(number(from));
   response.set_to_position(number(to));
-  for (audit::v1::LeafChange& leaf : diff_settings(before, after))
+  for (audit::v1::LeafChange& leaf : diff_settings(before.settings, after.settings))
+    *response.add_leaves() = std::move(leaf);
+  for (audit::v1::LeafChange& leaf : diff_guards(before.guard, after.guard))
     *response.add_leaves() = std::move(leaf);
   return response;
+}
+
+audit::v1::DiffResponse difference(const ChainAt& before, const ChainAt& after) {
+  return difference(before.position, {{}, {}, before.resolution.settings}, after.position,
+                    {{}, {}, after.resolution.settings});
 }
 
 audit::v1::ListChangesResponse AuditService::list_changes(
@@ -121,12 +131,12 @@ audit::v1::GetSettingsAtResponse AuditService::get_settings_at(
     const RequestContext& context, const audit::v1::GetSettingsAtRequest& request) {
   const ScopeKey key = checked_key(context, key_of(request));
   return sources_.pool.read(context.deadline, [&](Connection& connection) {
-    const Position position = resolve_point(connection, request.at(), key, "at");
-    const std::vector<StoredAt> chain = chain_at(connection, context.caller, key, position);
+    const ChainAt then = chain_at(connection, context.caller, key, request.at(), "at");
+    const std::vector<StoredAt>& chain = then.scopes;
     audit::v1::GetSettingsAtResponse response;
-    response.set_position(number(position));
+    response.set_position(number(then.position));
     *response.mutable_effective()->mutable_key() = request.key();
-    *response.mutable_effective()->mutable_settings() = merge_chain(chain);
+    *response.mutable_effective()->mutable_settings() = then.resolution.settings;
     for (std::size_t i = 0; i < chain.size(); ++i) {
       *response.add_levels() = level_of(chain, i, request.key().org());
       if (!chain[i].readable) response.add_left_out(scope_level(chain[i]));
@@ -146,13 +156,13 @@ audit::v1::BlameResponse AuditService::blame(const RequestContext& context,
     refuse({{"path", e.what()}});
   }
   return sources_.pool.read(context.deadline, [&](Connection& connection) {
-    const Position position = resolve_point(connection, request.at(), key, "at");
+    const ChainAt chain = chain_at(connection, context.caller, key, request.at(), "at");
+    const Position position = chain.position;
     sources_.changed_paths.bring_to(connection, position, context.deadline);
-    const std::vector<StoredAt> chain = chain_at(connection, context.caller, key, position);
     audit::v1::BlameResponse response =
         blame_chain([&](const auto& wanted) { return last_changes(connection, wanted, position); },
-                    chain, position, filter);
-    for (const StoredAt& one : chain)
+                    chain, filter);
+    for (const StoredAt& one : chain.scopes)
       if (!one.readable) response.add_left_out(scope_level(one));
     return response;
   });
@@ -163,13 +173,14 @@ audit::v1::DiffResponse AuditService::diff(const RequestContext& context,
   if (!request.resource().empty()) return diff_resource(context, request);
   const ScopeKey key = checked_key(context, key_of(request));
   return sources_.pool.read(context.deadline, [&](Connection& connection) {
-    const auto settings_at = [&](Position position) {
-      return request.effective() ? merge_chain(chain_at(connection, context.caller, key, position))
-                                 : record_at(connection, context.caller, key, position).settings;
-    };
+    if (request.effective()) {
+      const ChainAt before = chain_at(connection, context.caller, key, request.from(), "from");
+      return difference(before, chain_at(connection, context.caller, key, request.to(), "to"));
+    }
     const Position from = resolve_point(connection, request.from(), key, "from");
     const Position to = resolve_point(connection, request.to(), key, "to");
-    return difference(from, settings_at(from), to, settings_at(to));
+    const StoredAt before = record_at(connection, context.caller, key, from);
+    return difference(from, before, to, record_at(connection, context.caller, key, to));
   });
 }
 

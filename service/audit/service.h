@@ -1,10 +1,11 @@
 #pragma once
 
 #include "events/database/connection_pool.h"
-#include "events/log/follower.h"
-#include "events/log/sequencer.h"
+#include "events/log/read/follower.h"
+#include "events/log/write/sequencer.h"
 #include "projections/changes/changed_paths.h"
-#include "service/resources/service.h"
+#include "service/audit/point.h"
+#include "service/resources/write/service.h"
 #include "service/rpc/context.h"
 #include "service/rpc/router.h"
 #include "writ/audit/v1/audit.pb.h"
@@ -59,9 +60,11 @@ class AuditService {
 audit::v1::GetEventResponse to_response(const std::vector<StreamKind>& kinds,
                                         const RecordedEvent& event);
 
-/// The difference between the settings at two positions, in the API's form.
-audit::v1::DiffResponse difference(Position from, const flyteidl2::settings::Settings& before,
-                                   Position to, const flyteidl2::settings::Settings& after);
+/// The difference between a scope's own record and guard at two positions, in the API's form.
+audit::v1::DiffResponse difference(Position from, const StoredAt& before, Position to,
+                                   const StoredAt& after);
+/// The same for its effective values.
+audit::v1::DiffResponse difference(const ChainAt& before, const ChainAt& after);
 
 /// Serves these methods. `service` must outlive the router.
 void register_audit_service(Router& router, AuditService& service);

@@ -7,9 +7,10 @@
 #include "projections/resources/type_indexes.h"
 #include "schema/json/parsed_size.h"
 #include "schema/json/pointer.h"
-#include "schema/resources/declaration.h"
+#include "schema/resources/definition/declaration.h"
 #include "schema/text/near_miss.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
+#include "service/resources/definitions.h"
 
 namespace writ {
 namespace {
@@ -37,9 +38,11 @@ ToldRecord resource_record(const RequestContext& context, const std::string& tex
 
 void check_type(Connection& connection, const std::string& subject, const std::string& path) {
   const std::string type = ResourceSubject::parse(subject).type;
+  if (Definitions().find_id(type) != nullptr) return;  // built in
   std::vector<std::string> known;
-  for (const RecordedDeclaration& one : read_declarations(connection))
-    known.push_back(read_names(one.declaration).type.id());
+  read_declarations(connection, {}, [&](const JsonValue& declaration, Position) {
+    known.push_back(read_names(declaration).type.id());
+  });
   if (std::ranges::find(known, type) != known.end()) return;
   const std::string near = nearest_name(type, known);
   refuse({{path, "invalid " + path + ": there never was a type " + type +

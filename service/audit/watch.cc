@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <optional>
 
-#include "events/log/past.h"
+#include "events/log/read/past.h"
 #include "service/audit/changes.h"
 #include "service/rpc/memory_reservation.h"
 

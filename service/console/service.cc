@@ -7,7 +7,7 @@
 #include "events/sha256.h"
 #include "schema/text/hex.h"
 #include "service/console/pages.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/compression.h"
 
 namespace writ {

@@ -1,13 +1,14 @@
 #include "service/http/connection.h"
 
 #include <chrono>
+#include <optional>
 #include <utility>
 
-#include "service/http/error.h"
-#include "service/http/exchange.h"
-#include "service/http/format.h"
-#include "service/http/http2_connection.h"
-#include "service/http/request_id.h"
+#include "service/http/http2/http2_connection.h"
+#include "service/http/message/error.h"
+#include "service/http/message/format.h"
+#include "service/http/message/request_id.h"
+#include "service/http/net/exchange.h"
 
 namespace writ {
 namespace {
@@ -33,6 +34,7 @@ HttpConnection::HttpConnection(int fd, std::string peer, bool tls,
 
 void HttpConnection::evict() {
   state_.evict();
+  if (handshaking_) return;
   if (state_.phase() == ConnectionState::Phase::kSending) {
     socket_.shut_both();
   } else {
@@ -40,11 +42,21 @@ void HttpConnection::evict() {
   }
 }
 
+void HttpConnection::reject() {
+  rejected_ = true;
+  state_.evict();
+}
+
 void HttpConnection::serve() {
   Outcome outcome = request_.tls ? begin_tls() : Outcome::kNextRequest;
   while (outcome == Outcome::kNextRequest) {
     outcome = serve_request();
     if (outcome == Outcome::kNextRequest) rest();
+  }
+  if (outcome == Outcome::kNoRequest && state_.evicted() && !environment_.stopping) {
+    // A request may be on its way, and its sender must learn that it did not run.
+    socket_.send_now(busy_answer());
+    outcome = Outcome::kCloseGently;
   }
   if (outcome == Outcome::kHttp2) {
     outcome = Http2Connection(environment_, socket_, state_, peer_).serve(reader_.unread())
@@ -61,8 +73,21 @@ void HttpConnection::serve() {
 // Until the handshake is done, the client has sent no request.
 HttpConnection::Outcome HttpConnection::begin_tls() {
   const auto context = environment_.options.certificate->context();
-  switch (socket_.begin_tls(*context, environment_.handshake_turn,
-                            steady_clock::now() + environment_.options.head_time)) {
+  const Deadline deadline = steady_clock::now() + environment_.options.head_time;
+  // With TLS 1.3, a client sends its request before the server has finished the handshake. So an
+  // eviction lets a started handshake finish, if that is quick.
+  std::optional<Deadline> grace;
+  const auto go_on = [&](bool readable) {
+    const bool first = readable && !handshaking_.exchange(true);
+    if (!state_.evicted()) return true;
+    if (!grace) grace = steady_clock::now() + kLinger / 2;
+    return (!first || rejected_) && !environment_.stopping && steady_clock::now() < *grace;
+  };
+  const auto handshake = socket_.begin_tls(*context, environment_.handshake_turn, deadline, go_on);
+  handshaking_ = false;
+  // Its request tells which protocol to refuse it in.
+  if (state_.evicted()) socket_.set_patience(kLinger);
+  switch (handshake) {
     case TlsSession::Handshake::kDone:
       state_.begin_wait(ConnectionState::Phase::kIdle);
       return Outcome::kNextRequest;
@@ -79,7 +104,7 @@ HttpConnection::Outcome HttpConnection::serve_request() {
   state_.enter(ConnectionState::Phase::kIdle);
   // Check this after setting the phase. `stop` sets the flag before it checks the phases, so one of
   // the two sees the other.
-  if (environment_.stopping.load() || state_.evicted()) return Outcome::kClose;
+  if (environment_.stopping.load() || (state_.evicted() && answered_)) return Outcome::kNoRequest;
   request_.body = {};
   request_.missing = HttpRequest::Missing::kNothing;
   request_.memory = &environment_.memory;
@@ -91,7 +116,7 @@ HttpConnection::Outcome HttpConnection::serve_request() {
     case Arrival::kWhole:
       break;
     case Arrival::kGone:
-      return Outcome::kClose;
+      return Outcome::kNoRequest;
     case Arrival::kHttp2:
       if (!answered_) return Outcome::kHttp2;
       refusal = {400, "HTTP/2 begins with the connection"};
@@ -100,6 +125,7 @@ HttpConnection::Outcome HttpConnection::serve_request() {
       return refuse(refusal, "-");
   }
   state_.enter(ConnectionState::Phase::kBusy);
+  if (state_.evicted() && !environment_.stopping) return Outcome::kNoRequest;
   request_.received = steady_clock::now();
   request_.request_id = request_id_for(request_.head.field("X-Request-Id"));
   const Arrival arrival = reader_.read_body(&request_);
@@ -107,7 +133,7 @@ HttpConnection::Outcome HttpConnection::serve_request() {
   switch (arrival) {
     case Arrival::kHttp2:
     case Arrival::kGone:
-      return Outcome::kClose;
+      return Outcome::kNoRequest;
     case Arrival::kLate:
       return refuse({408, "the request body did not arrive in time"},
                     std::string(request_.head.method));

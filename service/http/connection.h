@@ -2,11 +2,11 @@
 
 #include <string>
 
-#include "service/http/answer_writer.h"
-#include "service/http/connection_state.h"
-#include "service/http/environment.h"
-#include "service/http/request_reader.h"
-#include "service/http/socket.h"
+#include "service/http/http1/answer_writer.h"
+#include "service/http/http1/request_reader.h"
+#include "service/http/net/connection_state.h"
+#include "service/http/net/environment.h"
+#include "service/http/net/socket.h"
 
 namespace writ {
 
@@ -23,14 +23,16 @@ class HttpConnection {
   const std::string& peer() const { return peer_; }
   const ConnectionState& state() const { return state_; }
 
-  /// Ends the connection soon. A request that has arrived still gets its answer, unless the client
-  /// does not read it.
+  /// Ends the connection soon. A request that has not started gets 503, unless the server stops.
   void evict();
+  /// Call it before `serve`: the client gets only 503, or GOAWAY with HTTP/2.
+  void reject();
+  bool rejected() const { return rejected_; }
   /// Closes the connection at once, whatever it is doing.
   void abort() { socket_.shut_both(); }
 
  private:
-  enum class Outcome { kNextRequest, kClose, kCloseGently, kHttp2 };
+  enum class Outcome { kNextRequest, kNoRequest, kClose, kCloseGently, kHttp2 };
 
   Outcome begin_tls();
   Outcome serve_request();
@@ -45,6 +47,8 @@ class HttpConnection {
   HttpRequest request_;
   RequestReader reader_;
   AnswerWriter writer_;
+  std::atomic<bool> handshaking_ = false;
+  bool rejected_ = false;
   bool answered_ = false;  // at least one request
 };
 

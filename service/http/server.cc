@@ -22,7 +22,7 @@
 #include <vector>
 
 #include "service/http/connection.h"
-#include "service/http/threads.h"
+#include "service/http/net/threads.h"
 
 namespace writ {
 namespace {
@@ -30,7 +30,7 @@ namespace {
 using std::chrono::milliseconds;
 using std::chrono::steady_clock;
 
-constexpr int kBacklog = 1024;
+constexpr int kBacklog = 4096;
 // For each connection, so that the system does not keep megabytes for clients that do not read;
 // Linux doubles this.
 constexpr int kSendBuffer = 256 * 1024;
@@ -145,8 +145,9 @@ class HttpServer::Impl {
   HttpServerState state() const {
     const std::lock_guard lock(mutex_);
     HttpServerState state = counts_;
-    state.connections = connections_.size();
+    state.connections = connections_.size() - rejected_;
     for (const HttpConnection* connection : connections_) {
+      if (connection->rejected()) continue;
       state.idle += connection->state().phase() == ConnectionState::Phase::kIdle ? 1 : 0;
     }
     state.calls = environment_.calls.taken();
@@ -206,19 +207,24 @@ class HttpServer::Impl {
   }
 
   void admit(int fd, std::string peer, bool tls, Refused& refused) {
-    // With TLS, an answer would need a handshake, and a handshake needs a place.
+    // With TLS, a response needs a handshake, and so a thread. Without one, no request was sent.
     const auto refuse = [&](int refused_fd) {
       refused.add(refused_fd, tls ? std::string() : busy_answer());
     };
     std::unique_lock lock(mutex_);
     ++counts_.accepted;
-    if (!make_place()) {
-      ++counts_.turned_away;
+    const bool full = !make_place();
+    if (full) ++counts_.turned_away;
+    if (full && (!tls || rejected_ == kMostRefused)) {
       lock.unlock();
       refuse(fd);
       return;
     }
     auto* const connection = new HttpConnection(fd, std::move(peer), tls, environment_);
+    if (full) {
+      connection->reject();
+      ++rejected_;
+    }
     connections_.insert(connection);
     lock.unlock();
     if (threads_.run([this, connection] { serve(connection); })) return;
@@ -235,6 +241,7 @@ class HttpServer::Impl {
     {
       const std::lock_guard lock(mutex_);
       connections_.erase(connection);
+      if (connection->rejected()) --rejected_;
       if (connections_.empty()) all_gone_.notify_all();
     }
     delete connection;
@@ -246,8 +253,8 @@ class HttpServer::Impl {
     std::size_t staying = 0;
     for (const HttpConnection* connection : connections_)
       staying += connection->state().evicted() ? 0 : 1;
-    if (staying < limit) return connections_.size() < limit + kLeaving;
-    return connections_.size() < limit + kLeaving && evict_one();
+    if (staying < limit) return connections_.size() - rejected_ < limit + kLeaving;
+    return connections_.size() - rejected_ < limit + kLeaving && evict_one();
   }
 
   // Closes the connection with the least to lose. If there are several: one of the peer that has
@@ -308,6 +315,7 @@ class HttpServer::Impl {
   mutable std::mutex mutex_;
   std::condition_variable all_gone_;
   std::unordered_set<HttpConnection*> connections_;
+  std::size_t rejected_ = 0;  // of those, TLS connections that only get their 503
   HttpServerState counts_;
   ConnectionThreads threads_;  // last: its threads use the rest
 };

@@ -1,7 +1,8 @@
 #pragma once
 
-#include <array>
 #include <string_view>
+
+#include "schema/text/ip_address.h"
 
 namespace writ {
 
@@ -18,8 +19,7 @@ class AddressRange {
   bool contains(std::string_view address) const;
 
  private:
-  std::array<unsigned char, 16> address_{};  // IPv6
-  int bits_ = 128;
+  Cidr range_;  // IPv6
 };
 
 }  // namespace writ

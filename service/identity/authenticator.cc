@@ -6,6 +6,9 @@
 #include <algorithm>
 
 #include "schema/text/base64.h"
+#include "service/identity/callers.h"
+#include "service/oidc/provider.h"
+#include "service/oidc/session.h"
 #include "service/rpc/error.h"
 
 namespace writ {
@@ -29,8 +32,7 @@ std::optional<std::string> secret_of(const RequestHead& head) {
   return user_and_password->substr(colon + 1);
 }
 
-const Token* find_token(std::string_view secret, const std::vector<Token>& tokens) {
-  const std::string hash = secret_hash(secret);
+const Token* find_token(const std::string& hash, const std::vector<Token>& tokens) {
   const Token* found = nullptr;
   // Compares with all secrets, each in constant time.
   for (const Token& token : tokens) {
@@ -39,11 +41,6 @@ const Token* find_token(std::string_view secret, const std::vector<Token>& token
     if (same) found = &token;
   }
   return found;
-}
-
-void check_not_expired(const Token& token) {
-  if (token.expires && *token.expires <= std::chrono::system_clock::now())
-    throw ConnectError(Code::kUnauthenticated, "the token has expired; ask for a new one");
 }
 
 /// How often a header occurs.
@@ -55,9 +52,22 @@ long count(const RequestHead& head, std::string_view name) {
 
 }  // namespace
 
-Authenticator::Authenticator(IdentityOptions options, std::function<void(const std::string&)> warn)
-    : options_(std::move(options)), warn_(std::move(warn)) {
-  known();
+Authenticator::Authenticator(IdentityOptions options, AccessDirectory& directory,
+                             std::function<void(const std::string&)> warn)
+    : options_(std::move(options)),
+      warn_(std::move(warn)),
+      directory_(directory),
+      oidc_(options_.oidc.issuer.empty() ? nullptr
+                                         : std::make_unique<OidcProvider>(options_.oidc, warn_)) {
+  if (!anonymous()) directory_.catch_up();
+}
+
+Authenticator::~Authenticator() = default;
+
+std::shared_ptr<const std::vector<Token>> Authenticator::file_tokens(bool look_now) const {
+  const auto file = known(look_now);
+  if (!file->exists || !file->error.empty()) return nullptr;
+  return {file, &file->tokens};
 }
 
 std::shared_ptr<const Authenticator::Known> Authenticator::known(bool look_now) const {
@@ -98,29 +108,27 @@ std::shared_ptr<const Authenticator::Known> Authenticator::look(const Known* bef
   return now;
 }
 
-Authenticator::Recognised Authenticator::recognise(const HttpRequest& request) const {
+Caller Authenticator::identify(const HttpRequest& request) const {
   auto known = this->known();
   const auto secret = secret_of(request.head);
   const bool ours = secret && secret->starts_with(kSecretPrefix);
-  const Token* token = ours ? find_token(*secret, known->tokens) : nullptr;
-  if (ours && token == nullptr && known->error.empty()) {  // it may be new
+  const std::string hash = ours ? secret_hash(*secret) : "";
+  const bool issued = ours && directory_.find_by_secret(hash);
+  const Token* token = ours && !issued ? find_token(hash, known->tokens) : nullptr;
+  if (ours && !issued && token == nullptr && known->error.empty()) {  // it may be new
     known = this->known(true);
-    token = find_token(*secret, known->tokens);
+    token = find_token(hash, known->tokens);
   }
   if (is_anonymous(*known)) {
     if (ours)
       throw ConnectError(Code::kUnauthenticated,
                          "this server runs without authentication and knows no tokens");
-    return {anonymous_caller(), std::nullopt};
+    return anonymous_caller();
   }
   if (!known->error.empty())
     throw ConnectError(Code::kUnavailable, "the server cannot read who may do what; try again");
-  if (ours) {
-    if (token == nullptr)
-      throw ConnectError(Code::kUnauthenticated, "the token is not known here, or was revoked");
-    check_not_expired(*token);
-    return {token->caller, token->expires};
-  }
+  if (token != nullptr) return caller_of_file_token(directory_, *token);
+  if (ours) return caller_of_issued_token(directory_, hash);
   if (!options_.actor_header.empty() &&
       std::any_of(options_.trusted_proxies.begin(), options_.trusted_proxies.end(),
                   [&](const AddressRange& range) { return range.contains(request.peer); })) {
@@ -129,20 +137,32 @@ Authenticator::Recognised Authenticator::recognise(const HttpRequest& request) c
     // One of them may be the client's own, and we cannot tell which.
     if (names > 1) throw ConnectError(Code::kUnauthenticated, "the caller is named more than once");
   }
+  if (oidc_)
+    return caller_of_jwt(directory_, options_.oidc.issuer,
+                         secret ? *oidc_->verify(*secret) : *claims_of(request));
   throw ConnectError(Code::kUnauthenticated,
                      secret ? "the token is not one of this server: those begin with writ_, "
                               "and `writ token create` makes them"
                             : "a token is needed: send the header Authorization: Bearer writ_...");
 }
 
-Authenticator::Recognised Authenticator::by_proxy(std::string_view name, const Known& known) const {
+std::shared_ptr<const OidcIdentity> Authenticator::claims_of(const HttpRequest& request) const {
+  if (const auto secret = secret_of(request.head)) return oidc_->verify(*secret);
+  const std::string token = BrowserSession(options_.oidc, request).token();
+  if (token.empty())
+    throw ConnectError(Code::kUnauthenticated,
+                       "a token is needed: run `writ login`, or send a JWT or a Writ token in the "
+                       "header Authorization: Bearer");
+  return oidc_->verify(token);
+}
+
+Caller Authenticator::by_proxy(std::string_view name, const Known& known) const {
   const auto found = std::find_if(known.tokens.begin(), known.tokens.end(),
                                   [&](const Token& token) { return token.caller.name == name; });
   if (name.empty()) throw ConnectError(Code::kUnauthenticated, "the proxy names nobody");
   if (found == known.tokens.end() || !found->secret_sha256.empty())
     throw ConnectError(Code::kPermissionDenied, "the caller that the proxy names has no role here");
-  check_not_expired(*found);
-  return {found->caller, found->expires};
+  return caller_of_file_token(directory_, *found);
 }
 
 }  // namespace writ

@@ -11,12 +11,17 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/identity/address_range.h"
 #include "service/identity/token_file.h"
+#include "service/oidc/options.h"
 #include "service/rpc/caller.h"
 
 namespace writ {
+
+class AccessDirectory;
+class OidcProvider;
+struct OidcIdentity;
 
 /// How callers are identified.
 struct IdentityOptions {
@@ -27,33 +32,41 @@ struct IdentityOptions {
   /// Found out once, before anybody is served: there was no trace of tokens. Otherwise a file that
   /// is missing is missed.
   bool without_tokens = false;
+  OidcOptions oidc = {};
 
   /// Whether callers must identify themselves.
-  bool has_authentication() const { return !without_tokens || !actor_header.empty(); }
+  bool has_authentication() const {
+    return !without_tokens || !actor_header.empty() || !oidc.issuer.empty();
+  }
 };
 
-/// Identifies the sender of a request. If there never were tokens and there is no proxy, everybody
-/// is `anonymous` and may do everything. Once the token file or its lock has existed, or with a
-/// proxy, only callers in the file are accepted, even if the file is deleted later. A new token
-/// works at once; any other change of the file within a quarter of a second. While the file cannot
-/// be read, everybody is refused. Thread-safe.
+/// Identifies the sender of a request. If there never were tokens and there is neither a proxy nor
+/// OIDC, everybody is `anonymous` and may do everything. Otherwise callers need a credential, even
+/// if the token file is deleted later. A new token works at once; any other change of the file
+/// within a quarter of a second. While the file cannot be read, everybody is refused. Thread-safe.
 class Authenticator {
  public:
   /// `warn` is called once when the file becomes unusable and when authentication begins.
-  Authenticator(IdentityOptions options, std::function<void(const std::string&)> warn);
+  Authenticator(IdentityOptions options, AccessDirectory& directory,
+                std::function<void(const std::string&)> warn);
+  ~Authenticator();
 
   /// The caller: by one of our tokens (`writ_…`), sent as a bearer token or as the password of
-  /// Basic authentication; else by the name that a trusted proxy sends. Other tokens are left to
-  /// the proxy. Throws unauthenticated when there is no valid identity, permission_denied for a
-  /// name without a role, unavailable while the file cannot be read.
-  Caller identify(const HttpRequest& request) const { return recognise(request).caller; }
+  /// Basic authentication; else by the name that a trusted proxy sends; else by a JWT, sent in the
+  /// same ways or as the session cookie. Throws unauthenticated when there is no valid identity,
+  /// permission_denied for one without a role, unavailable while the file or the log cannot be
+  /// read.
+  Caller identify(const HttpRequest& request) const;
 
-  struct Recognised {
-    Caller caller;
-    std::optional<Timestamp> expires;  ///< When that ends.
-  };
-  /// The same, and until when.
-  Recognised recognise(const HttpRequest& request) const;
+  /// The claims of a caller whom `identify` knows by a JWT.
+  std::shared_ptr<const OidcIdentity> claims_of(const HttpRequest& request) const;
+
+  /// The same pointer until the file changes; null while it is missing or cannot be read.
+  std::shared_ptr<const std::vector<Token>> file_tokens(bool look_now = false) const;
+
+  const IdentityOptions& options() const { return options_; }
+  /// Null without OIDC.
+  OidcProvider* oidc() const { return oidc_.get(); }
 
   /// Why all callers are refused now; "" when all is well.
   std::string trouble() const { return known()->error; }
@@ -73,14 +86,16 @@ class Authenticator {
   };
 
   bool is_anonymous(const Known& known) const {
-    return known.without_tokens && options_.actor_header.empty();
+    return known.without_tokens && options_.actor_header.empty() && !oidc_;
   }
   std::shared_ptr<const Known> known(bool look_now = false) const;
   std::shared_ptr<const Known> look(const Known* before) const;
-  Recognised by_proxy(std::string_view name, const Known& known) const;
+  Caller by_proxy(std::string_view name, const Known& known) const;
 
   const IdentityOptions options_;
   const std::function<void(const std::string&)> warn_;
+  AccessDirectory& directory_;
+  const std::unique_ptr<OidcProvider> oidc_;
   mutable std::mutex mutex_;
   mutable std::shared_ptr<const Known> known_;
   mutable Clock::time_point look_again_;

@@ -7,9 +7,9 @@
 
 #include "flyteidl2/settings/settings_service.pb.h"
 #include "schema/settings/validate.h"
-#include "service/http/percent.h"
+#include "service/api/requests.h"
+#include "service/http/message/percent.h"
 #include "service/rpc/error.h"
-#include "service/settings/requests.h"
 #include "writ/audit/v1/audit.pb.h"
 
 namespace writ {
@@ -29,6 +29,24 @@ constexpr std::array kAccess = {
     MethodAccess{"writ.settings.v1.ScopeService.ListScopes", Role::kViewer, "", Where::kAnywhere},
     MethodAccess{"writ.settings.v1.ScopeService.PreviewChange", Role::kEditor, "key"},
     MethodAccess{"writ.identity.v1.IdentityService.WhoAmI", Role::kViewer, "", Where::kAnywhere},
+    MethodAccess{"writ.identity.v1.AccessService.GrantRole", Role::kEditor, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.RevokeRole", Role::kAdmin, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.CreateToken", Role::kEditor, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.RevokeToken", Role::kAdmin, "", Where::kAccess},
+    MethodAccess{"writ.identity.v1.AccessService.RecordTokenFile", Role::kAdmin, "",
+                 Where::kEverywhere},
+    MethodAccess{"writ.identity.v1.AccessService.ListPrincipals", Role::kAuditor, "",
+                 Where::kAccess},
+    MethodAccess{"writ.guard.v1.GuardService.ApplyChanges", Role::kViewer, "", Where::kHandler},
+    MethodAccess{"writ.guard.v1.GuardService.Resolve", Role::kViewer, "", Where::kHandler},
+    MethodAccess{"writ.guard.v1.GuardService.ListGuards", Role::kViewer, "", Where::kHandler},
+    MethodAccess{"writ.guard.v1.ProposalService.ListProposals", Role::kAuditor, "",
+                 Where::kHandler},
+    MethodAccess{"writ.guard.v1.ProposalService.GetProposal", Role::kAuditor, "", Where::kHandler},
+    MethodAccess{"writ.guard.v1.ProposalService.ApproveProposal", Role::kEditor, "",
+                 Where::kHandler},
+    MethodAccess{"writ.guard.v1.ProposalService.RejectProposal", Role::kEditor, "",
+                 Where::kHandler},
     MethodAccess{"writ.apply.v1.ApplyService.ApplyRun", Role::kViewer, "key"},
     MethodAccess{"writ.audit.v1.AuditService.ListChanges", Role::kAuditor, "filter.key"},
     MethodAccess{"writ.audit.v1.AuditService.GetSettingsAt", Role::kAuditor, "key"},
@@ -43,6 +61,8 @@ constexpr std::array kAccess = {
                  Where::kAnywhere},
     MethodAccess{"writ.audit.v1.AuditService.GetConsistencyProof", Role::kAuditor, "",
                  Where::kAnywhere},
+    MethodAccess{"writ.flyte.v1.MirrorService.GetMirrorStatus", Role::kAuditor, "",
+                 Where::kEverywhere},
     MethodAccess{"writ.admin.v1.AdminService.Rebuild", Role::kAdmin, "", Where::kEverywhere},
     MethodAccess{"writ.admin.v1.AdminService.Verify", Role::kAuditor, "", Where::kEverywhere},
     MethodAccess{"writ.admin.v1.AdminService.Export", Role::kAuditor, "", Where::kEverywhere},
@@ -118,14 +138,9 @@ bool asks_for_the_past(const Message& request, const Fields& points) {
 
 [[noreturn]] void deny(const Caller& caller, Role role, const std::string& where,
                        const std::string& what = "this") {
-  std::string held = caller.scopes.empty() ? "no role" : std::string(role_name(caller.role));
-  for (std::size_t i = 0; i < caller.scopes.size(); ++i) {
-    held += i == 0 ? " on " : ", ";
-    held += caller.scopes[i].text();
-  }
   std::string text = what + " needs the role ";
   text += role_name(role);
-  text += " on " + where + "; " + caller.name + " has " + held;
+  text += " on " + where + "; " + caller.name + " has " + caller.grants_text();
   throw ConnectError(Code::kPermissionDenied, text);
 }
 
@@ -173,8 +188,12 @@ AccessCheck access_to(const google::protobuf::MethodDescriptor& method) {
     case Where::kHandler:
     case Where::kAnywhere:
       return [role](const RequestContext& context, const Message&) {
-        if (context.caller.role < role || context.caller.scopes.empty())
-          deny(context.caller, role, "any scope");
+        if (!context.caller.may_anywhere(role)) deny(context.caller, role, "any scope");
+      };
+    case Where::kAccess:
+      return [role](const RequestContext& context, const Message&) {
+        require_all_instances(context.caller);
+        if (!context.caller.may_anywhere(role)) deny(context.caller, role, "the scope concerned");
       };
     case Where::kEverywhere:
       return [role](const RequestContext& context, const Message&) {

@@ -3,7 +3,7 @@
 #include <span>
 #include <string_view>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/rpc/caller.h"
 #include "service/rpc/context.h"
 
@@ -18,8 +18,15 @@ struct MethodAccess {
   /// are absent.
   std::string_view key;
   /// Without a key: on every scope, on any, or what the handler finds out and asks for itself. Or
-  /// anybody may call, without a token, too.
-  enum class Where { kKey, kEverywhere, kAnywhere, kHandler, kAnybody } where = Where::kKey;
+  /// anybody may call, without a token, too. kAccess is kHandler for the default instance only.
+  enum class Where {
+    kKey,
+    kEverywhere,
+    kAnywhere,
+    kHandler,
+    kAnybody,
+    kAccess
+  } where = Where::kKey;
 };
 
 /// Each method of every service, once. A method that is missing in this table is not served.

@@ -14,8 +14,9 @@
 #include "events/random.h"
 #include "events/sha256.h"
 #include "schema/json/protojson.h"
-#include "schema/text/base64.h"
-#include "service/settings/proto_time.h"
+#include "service/api/proto_time.h"
+#include "service/identity/principal.h"
+#include "service/oidc/oauth.h"
 #include "writ/identity/v1/tokens.pb.h"
 
 namespace writ {
@@ -57,16 +58,22 @@ Token from_message(const identity::v1::Token& message) {
   if (!is_actor_name(message.name())) throw std::invalid_argument("no name for an actor");
   const auto role = parse_role(message.role());
   if (!role) throw std::invalid_argument("unknown role \"" + message.role() + "\"");
-  token.caller.role = *role;
   if (message.scopes().empty()) throw std::invalid_argument("no scope");
   for (const std::string& scope : message.scopes())
-    token.caller.scopes.push_back(RoleScope::parse(scope));
+    token.caller.grants.push_back({*role, RoleScope::parse(scope)});
   token.secret_sha256 = from_hex(message.secret_sha256());
   if (!token.secret_sha256.empty() && token.secret_sha256.size() != sizeof(Digest))
     throw std::invalid_argument("secretSha256 is not a SHA-256");
   token.created = from_proto(message.created(), "created");
   if (message.has_expires()) token.expires = from_proto(message.expires(), "expires");
   if (!message.instance().empty()) token.caller.instance = message.instance();
+  token.caller.expires = token.expires;
+  token.caller.credential = credential_id(
+      token.secret_sha256.empty() ? message.name() + " " + format_timestamp(token.created)
+                                  : token.secret_sha256);
+  token.caller.principal = token.caller.person = kFilePrincipal + token.caller.credential;
+  token.caller.person_name = message.name();
+  token.caller.is_person = message.person();
   return token;
 }
 
@@ -74,11 +81,12 @@ identity::v1::Token to_message(const Token& token) {
   identity::v1::Token message;
   message.set_name(token.caller.name);
   message.set_secret_sha256(hex(token.secret_sha256));
-  message.set_role(std::string(role_name(token.caller.role)));
-  for (const RoleScope& scope : token.caller.scopes) message.add_scopes(scope.text());
+  message.set_role(std::string(role_name(token.caller.grants.front().role)));
+  for (const Grant& grant : token.caller.grants) message.add_scopes(grant.scope.text());
   *message.mutable_created() = to_proto(token.created);
   if (token.expires) *message.mutable_expires() = to_proto(*token.expires);
   message.set_instance(token.caller.instance);
+  message.set_person(token.caller.is_person);
   return message;
 }
 
@@ -136,10 +144,7 @@ void replace(const std::filesystem::path& file, const std::string& text) {
 }  // namespace
 
 std::string new_secret() {
-  std::string secret(kSecretPrefix);
-  for (const char c : encode_base64(random_bytes(kSecretBytes)))
-    if (c != '=') secret += c == '+' ? '-' : c == '/' ? '_' : c;
-  return secret;
+  return std::string(kSecretPrefix) + encode_base64url(random_bytes(kSecretBytes));
 }
 
 std::string secret_hash(std::string_view secret) { return std::string(bytes_of(sha256(secret))); }

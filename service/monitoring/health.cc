@@ -7,6 +7,7 @@
 #include <thread>
 
 #include "events/database/migrator.h"
+#include "events/log/write/write_check.h"
 #include "grpc/health/v1/health.pb.h"
 #include "service/rpc/error.h"
 #include "service/rpc/stream.h"
@@ -18,6 +19,8 @@ using Json = rapidjson::Writer<rapidjson::StringBuffer>;
 
 // The time-out of a probe itself is rarely longer.
 constexpr std::chrono::seconds kPatience{3};
+// Within Kubernetes' default probe timeout, so that a hung database does not fail the probe.
+constexpr std::chrono::milliseconds kStaleProbeTimeout{500};
 // A batch takes milliseconds.
 constexpr std::chrono::seconds kWriterPatience{5};
 
@@ -29,9 +32,27 @@ void answer(HttpResponse& response, int status, const rapidjson::StringBuffer& b
 }
 
 struct Readiness {
-  std::string why_not;  // "" when the log is ready
-  Position head;        // of the log; while the database is away, the last known head
+  std::string why_not;      // "" when the log is ready
+  Position head;            // of the log; while the database is away, the last known head
+  std::string outage = {};  // that stale reads bridge
 };
+
+Readiness check_database(const HealthSources& sources, const SequencerStatus& sequencer,
+                         std::chrono::milliseconds timeout) {
+  DatabaseProbe::Finding found = sources.probe.ask(timeout);
+  const Position head = found.trouble.empty() ? found.head : std::max(found.head, sequencer.head);
+  if (!found.trouble.empty() && (sequencer.trouble == kWalDiskFull || sources.wal_is_full()))
+    return {kWalDiskFull, head};
+  if (!found.trouble.empty() && sequencer.trouble == kNoStandby) return {kNoStandby, head};
+  if (found.trouble.empty() && !sequencer.trouble.empty()) return {sequencer.trouble, head};
+  if (found.trouble.empty() && sequencer.struggling > kWriterPatience) {
+    const auto time = std::chrono::duration_cast<std::chrono::seconds>(sequencer.struggling);
+    return {"no change has got into the log for " + std::to_string(time.count()) +
+                " s; the database holds changes up",
+            head};
+  }
+  return {std::move(found.trouble), head};
+}
 
 Readiness check(const HealthSources& sources) {
   const SequencerStatus sequencer = sources.sequencer.status();
@@ -46,16 +67,9 @@ Readiness check(const HealthSources& sources) {
         sequencer.head};
   if (sources.locked_out && sources.locked_out())
     return {"nobody is let in: the file of tokens is missing or cannot be read", sequencer.head};
-  DatabaseProbe::Finding found = sources.probe.ask(kPatience);
-  const Position head = found.trouble.empty() ? found.head : std::max(found.head, sequencer.head);
-  if (found.trouble.empty() && !sequencer.trouble.empty()) return {sequencer.trouble, head};
-  if (found.trouble.empty() && sequencer.struggling > kWriterPatience) {
-    const auto time = std::chrono::duration_cast<std::chrono::seconds>(sequencer.struggling);
-    return {"no change has got into the log for " + std::to_string(time.count()) +
-                " s; the database holds changes up",
-            head};
-  }
-  return {std::move(found.trouble), head};
+  if (!sources.serves_stale()) return check_database(sources, sequencer, kPatience);
+  const Readiness database = check_database(sources, sequencer, kStaleProbeTimeout);
+  return {"", database.head, database.why_not};
 }
 
 void answer_ready(const Readiness& readiness, const std::vector<std::string>& warnings,
@@ -176,8 +190,12 @@ void register_health(Router& router, const HealthSources& sources) {
   router.get("/healthz",
              [](const HttpRequest&, HttpResponse& response) { answer_alive(response); });
   router.get("/readyz", [&sources](const HttpRequest&, HttpResponse& response) {
-    answer_ready(check(sources), sources.warnings, sources.differences ? sources.differences() : 0,
-                 response);
+    const Readiness readiness = check(sources);
+    std::vector<std::string> warnings = sources.warnings;
+    for (std::string& mismatch : sources.mismatches()) warnings.push_back(std::move(mismatch));
+    if (!readiness.outage.empty())
+      warnings.push_back(readiness.outage + "; ready only because of --stale-reads");
+    answer_ready(readiness, warnings, sources.differences ? sources.differences() : 0, response);
   });
   router.get("/version", [&sources](const HttpRequest&, HttpResponse& response) {
     rapidjson::StringBuffer buffer;

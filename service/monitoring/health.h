@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "service/monitoring/probe.h"
 #include "service/rpc/router.h"
 
@@ -25,6 +25,11 @@ struct HealthSources {
   /// Whether all callers are refused, because the file of tokens cannot be read.
   std::function<bool()> locked_out;
   const std::atomic<bool>& stopping;  ///< Set before the server stops: /readyz becomes false first.
+  /// Warnings that come and go.
+  std::function<std::vector<std::string>()> mismatches = [] { return std::vector<std::string>(); };
+  /// Whether the cache is within --stale-reads. Then an outage is only a warning.
+  std::function<bool()> serves_stale = [] { return false; };
+  std::function<bool()> wal_is_full = [] { return false; };
 };
 
 /// Registers `GET /healthz` (the process lives), `/readyz` (the database answers, the head is known

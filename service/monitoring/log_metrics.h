@@ -5,7 +5,7 @@
 
 #include <vector>
 
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "projections/replay/continuous_check.h"
 
 namespace prometheus {

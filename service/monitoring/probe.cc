@@ -5,6 +5,7 @@
 
 #include "events/database/log_head.h"
 #include "events/errors.h"
+#include "events/log/write/write_check.h"
 
 namespace writ {
 
@@ -28,7 +29,8 @@ DatabaseProbe::Finding DatabaseProbe::ask(std::chrono::milliseconds patience) {
   wanted_ = std::max(wanted_, question);
   asked_.notify_one();
   if (!answered_.wait_for(lock, patience, [&] { return done_ >= question; }))
-    return {"the database does not answer", finding_.head};
+    return {finding_.trouble == kNoStandby ? kNoStandby : "the database does not answer",
+            finding_.head};
   return finding_;
 }
 
@@ -54,6 +56,8 @@ DatabaseProbe::Finding DatabaseProbe::look() {
     if (connection_ && connection_->usable()) {
       try {
         return {"", read_head()};
+      } catch (const NotReplicated&) {
+        throw;
       } catch (const ConnectionLost&) {
       }
     }
@@ -68,6 +72,8 @@ DatabaseProbe::Finding DatabaseProbe::look() {
       if (stopping_) return {};
     }
     return {"", read_head()};
+  } catch (const NotReplicated&) {
+    return {kNoStandby, {}};
   } catch (const StorageUnavailable&) {
     return {"the database is unavailable", {}};
   } catch (const StorageError&) {

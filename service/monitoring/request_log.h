@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 
 namespace writ {
 

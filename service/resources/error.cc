@@ -6,9 +6,13 @@
 namespace writ {
 namespace {
 
+std::string group_suffix(const ResourceName& what) {
+  return what.type.group.empty() ? "" : "." + what.type.group;
+}
+
 /// `notes.personal.example "n1"`
 std::string text_of(const ResourceName& what) {
-  return what.type.plural + "." + what.type.group + " " + quote(what.name);
+  return what.type.plural + group_suffix(what) + " " + quote(what.name);
 }
 
 ResourceError about(ResourceError error, const ResourceName& what) {
@@ -76,7 +80,7 @@ ResourceError ResourceError::invalid(const ResourceName& what, const std::string
 }
 
 ResourceError ResourceError::invalid(const ResourceName& what, std::vector<SchemaFault> faults) {
-  std::string message = what.type.kind + "." + what.type.group + " " + quote(what.name);
+  std::string message = what.type.kind + group_suffix(what) + " " + quote(what.name);
   message += " is invalid: ";
   if (faults.size() > 1) message += "[";
   for (std::size_t i = 0; i < faults.size(); ++i)

@@ -55,6 +55,7 @@ struct ResourceOperation {
   Propagation propagation = Propagation::kDefault;
   /// Unknown fields of the request that are not in `body`.
   std::vector<std::string> unknown = {};
+  bool sees_cluster_scope = true;  ///< The caller may read cluster-scoped objects.
 
   ResourceName about() const { return {type->type, name_space, name}; }
 };
@@ -84,6 +85,8 @@ struct ResourceWrite {
   bool continues_deletions = false;
   /// The dependents to process, instead of the first ones that are found.
   std::optional<OwnedResources> dependents = {};
+  /// The types were refreshed for this write, so a kind that they lack does not exist.
+  bool knows_all_types = false;
 };
 
 }  // namespace writ

@@ -7,6 +7,7 @@
 #include "flyteidl2/settings/settings_service.pb.h"
 #include "schema/resources/names.h"
 #include "schema/settings/validate.h"
+#include "service/http/message/head.h"
 
 namespace writ {
 namespace {
@@ -63,22 +64,54 @@ std::string RoleScope::text() const {
   return namespace_.empty() ? scope_text(key_) : std::string(kNamespaceMark) + namespace_;
 }
 
+std::optional<ScopeKey> RoleScope::key() const {
+  return namespace_.empty() ? std::optional(key_) : std::nullopt;
+}
+
 bool Caller::may(Role needed, const ScopeKey& key) const {
-  return role >= needed && std::any_of(scopes.begin(), scopes.end(),
-                                       [&](const RoleScope& held) { return held.covers(key); });
+  return std::ranges::any_of(
+      grants, [&](const Grant& held) { return held.role >= needed && held.scope.covers(key); });
 }
 
 bool Caller::may(Role needed, const RoleScope& scope) const {
-  return role >= needed && std::any_of(scopes.begin(), scopes.end(),
-                                       [&](const RoleScope& held) { return held.covers(scope); });
+  return std::ranges::any_of(
+      grants, [&](const Grant& held) { return held.role >= needed && held.scope.covers(scope); });
 }
 
 bool Caller::may_in_namespace(Role needed, std::string_view name_space) const {
-  return role >= needed && std::any_of(scopes.begin(), scopes.end(), [&](const RoleScope& held) {
-           return held.covers_namespace(name_space);
-         });
+  return std::ranges::any_of(grants, [&](const Grant& held) {
+    return held.role >= needed && held.scope.covers_namespace(name_space);
+  });
 }
 
-Caller anonymous_caller() { return {"anonymous", Role::kAdmin, {RoleScope::everywhere()}}; }
+bool Caller::may_anywhere(Role needed) const {
+  return std::ranges::any_of(grants, [&](const Grant& held) { return held.role >= needed; });
+}
+
+std::string Caller::grants_text() const {
+  std::string text;
+  for (const Role role : {Role::kAdmin, Role::kEditor, Role::kAuditor, Role::kViewer}) {
+    std::string scopes;
+    for (const Grant& held : grants)
+      if (held.role == role)
+        scopes.append(scopes.empty() ? " on " : ", ").append(held.scope.text());
+    if (!scopes.empty())
+      text.append(text.empty() ? "" : " and ").append(role_name(role)).append(scopes);
+  }
+  return text.empty() ? "no role" : text;
+}
+
+std::map<std::string, std::string> Caller::attribution() const {
+  if (!attributed) return {};
+  std::map<std::string, std::string> detail = {{"principal", principal}};
+  if (!credential.empty()) detail["credential"] = credential;
+  return detail;
+}
+
+bool same_person(const Caller& one, const Caller& other) {
+  return one.person == other.person || equals_ignore_case(one.person_name, other.person_name);
+}
+
+Caller anonymous_caller() { return {"anonymous", {{Role::kAdmin, RoleScope::everywhere()}}}; }
 
 }  // namespace writ

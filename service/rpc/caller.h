@@ -1,11 +1,13 @@
 #pragma once
 
 #include <cstdint>
+#include <map>
 #include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
+#include "events/types.h"
 #include "schema/settings/scope.h"
 
 namespace writ {
@@ -40,6 +42,8 @@ class RoleScope {
   bool covers(const RoleScope& other) const;
   /// As `parse` reads it.
   std::string text() const;
+  /// The scope of settings; nothing for a namespace.
+  std::optional<ScopeKey> key() const;
 
  private:
   RoleScope(ScopeKey key, std::string name_space)
@@ -48,19 +52,48 @@ class RoleScope {
   std::string namespace_;
 };
 
+/// A role on a scope.
+struct Grant {
+  Role role = Role::kViewer;
+  RoleScope scope;
+};
+
 /// The sender of a request. By default a caller without rights.
 struct Caller {
   std::string name;  ///< The actor that the log names.
-  Role role = Role::kViewer;
-  std::vector<RoleScope> scopes;     ///< Where the role is held; none: nowhere.
+  std::vector<Grant> grants = {};
   std::string instance = "default";  ///< Of resources: others are not seen.
+
+  std::string principal = {};   ///< Stable id, such as `machine:ci`. "" for `anonymous`.
+  std::string credential = {};  ///< Id of the Writ token that was presented, if any.
+  /// Who is accountable: the caller, or for a token issued through the API its issuer,
+  /// transitively.
+  std::string person = {};
+  std::string person_name = {};
+  bool is_person = false;  ///< Signed in with OIDC, or marked in the token file.
+  /// The other principals whose grants apply: the caller's groups and user name.
+  std::vector<std::string> groups = {};
+  std::optional<Timestamp> issued = {};  ///< Of a JWT.
+  std::optional<Timestamp> expires = {};
+  bool attributed = false;  ///< Access is kept in the log, so events name the principal.
 
   /// Whether the caller has the role `needed` on `key`.
   bool may(Role needed, const ScopeKey& key) const;
   bool may(Role needed, const RoleScope& scope) const;
   /// The same for resources of a namespace, see RoleScope.
   bool may_in_namespace(Role needed, std::string_view name_space) const;
+  /// Whether the caller has the role on at least one scope.
+  bool may_anywhere(Role needed) const;
+
+  /// The grants for a message, such as `editor on a, b and viewer on *`, or `no role`.
+  std::string grants_text() const;
+  /// Event details that tell this caller from others of the same name.
+  std::map<std::string, std::string> attribution() const;
 };
+
+/// Whether one person is accountable for both. Equal names count, so that somebody's file token
+/// and OIDC login are not two people.
+bool same_person(const Caller& one, const Caller& other);
 
 /// Every caller of a server without authentication: `anonymous`, with all rights.
 Caller anonymous_caller();

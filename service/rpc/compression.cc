@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 #include "service/rpc/error.h"
 #include "service/rpc/wire.h"
 

@@ -1,5 +1,6 @@
 #include "service/rpc/context.h"
 
+#include <algorithm>
 #include <string_view>
 
 #include "service/rpc/error.h"
@@ -8,6 +9,17 @@ namespace writ {
 namespace {
 
 constexpr std::size_t kLongestWarning = 1024;
+// Together they fit the 4 KiB that nginx allows for response headers by default.
+constexpr std::ptrdiff_t kMaxWarnings = 8;
+constexpr std::size_t kMaxWarningBytes = 300;
+
+/// The start of a client's text, with only characters that are allowed in a quoted string.
+std::string quotable(std::string_view text, std::size_t max_bytes) {
+  std::string out(text.substr(0, max_bytes));
+  for (char& c : out)
+    if (c < 0x20 || c >= 0x7f || c == '"' || c == '\\') c = '?';
+  return out;
+}
 
 }  // namespace
 
@@ -18,13 +30,7 @@ void AnswerNotes::warn_ignored(const std::string& field) {
 
 std::string AnswerNotes::warning_header() const {
   if (warnings.empty()) return "";
-  std::string out = "299 writ \"fields ignored: ";
-  for (const char c : std::string_view(warnings).substr(0, kLongestWarning)) {
-    // The client's text, but only characters that are allowed in a quoted string.
-    const bool plain = c >= 0x20 && c < 0x7f && c != '"' && c != '\\';
-    out.push_back(plain ? c : '?');
-  }
-  return out.append("\"");
+  return "299 writ \"fields ignored: " + quotable(warnings, kLongestWarning) + "\"";
 }
 
 void RequestContext::check_deadline() const {
@@ -40,6 +46,15 @@ void RequestContext::keep_going() const {
 
 void RequestContext::warn_ignored(const std::string& field) const {
   if (notes != nullptr) notes->warn_ignored(field);
+}
+
+void RequestContext::warn(const std::string& text) const {
+  if (notes == nullptr) return;
+  Metadata& headers = notes->headers;
+  Metadata::value_type header{"Warning", "299 - \"" + quotable(text, kMaxWarningBytes) + "\""};
+  if (std::ranges::count(headers, header.first, &Metadata::value_type::first) < kMaxWarnings &&
+      std::ranges::find(headers, header) == headers.end())
+    headers.push_back(std::move(header));
 }
 
 void RequestContext::set_log_key(std::string key) const {

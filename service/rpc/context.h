@@ -9,10 +9,12 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/rpc/caller.h"
 
 namespace writ {
+
+struct WriteHooks;  // service/settings/write_hooks.h
 
 /// Headers or trailers by name. Names of binary values end in "-bin"; their values are base64 text.
 using Metadata = std::vector<std::pair<std::string, std::string>>;
@@ -49,6 +51,8 @@ struct RequestContext {
   /// Reserves the memory that the handler has used on the request's arena so far, or throws. May be
   /// empty.
   std::function<void()> book_memory;
+  /// What the server adds to writes of settings; may be null.
+  const WriteHooks* write_hooks = nullptr;
 
   /// Throws deadline_exceeded once the caller has stopped waiting.
   void check_deadline() const;
@@ -57,6 +61,8 @@ struct RequestContext {
   void keep_going() const;
   /// Reports an ignored field of the request in a header of the answer.
   void warn_ignored(const std::string& field) const;
+  /// Adds a `Warning` header to the response. Repeats are dropped, and so is all after the eighth.
+  void warn(const std::string& text) const;
   /// Sets the key in the request log, if there is one.
   void set_log_key(std::string key) const;
 };

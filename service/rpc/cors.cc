@@ -4,7 +4,7 @@
 #include <charconv>
 #include <cstdint>
 
-#include "service/http/listen_address.h"
+#include "service/http/net/listen_address.h"
 #include "service/rpc/error.h"
 
 namespace writ {
@@ -14,7 +14,8 @@ constexpr const char* kRequestHeaders =
     "Accept-Encoding, Authorization, Connect-Accept-Encoding, Connect-Content-Encoding, "
     "Connect-Protocol-Version, Connect-Timeout-Ms, Content-Encoding, Content-Type, "
     "Grpc-Accept-Encoding, "
-    "Grpc-Encoding, Grpc-Timeout, Idempotency-Key, Prefer, Writ-Reason, Traceparent, Tracestate, "
+    "Grpc-Encoding, Grpc-Timeout, Idempotency-Key, If-None-Match, Prefer, Writ-Reason, "
+    "Traceparent, Tracestate, "
     "X-Grpc-Web, X-Request-Id, X-User-Agent";
 constexpr const char* kMaxAgeSeconds = "7200";
 // The star allows headers that handlers add, in browsers that support it.

@@ -4,7 +4,7 @@
 #include <string>
 #include <string_view>
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/rpc/error.h"
 
 namespace writ {

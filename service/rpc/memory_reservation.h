@@ -3,7 +3,7 @@
 #include <chrono>
 #include <cstddef>
 
-#include "service/http/memory_budget.h"
+#include "service/http/admission/memory_budget.h"
 #include "service/rpc/context.h"
 
 namespace writ {

@@ -7,7 +7,7 @@
 #include <variant>
 
 #include "schema/json/parsed_size.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
 #include "service/rpc/router.h"

@@ -4,8 +4,8 @@
 #include <string>
 #include <string_view>
 
-#include "service/http/memory_budget.h"
-#include "service/http/message.h"
+#include "service/http/admission/memory_budget.h"
+#include "service/http/message/message.h"
 #include "service/rpc/codec.h"
 #include "service/rpc/context.h"
 

@@ -8,10 +8,19 @@
 #include <string>
 #include <utility>
 
+#include "service/rpc/codec.h"
+
 namespace writ {
 
 /// Receives the one answer of a unary call.
-using MessageSink = std::function<void(const google::protobuf::Message&)>;
+struct MessageSink {
+  Codec codec;
+  std::function<void(std::string encoded)> send;
+
+  void operator()(const google::protobuf::Message& message) const {
+    send(encode_message(codec, message));
+  }
+};
 
 /// A message that many streams send. Encoded once for each codec, when first needed.
 class SharedMessage {

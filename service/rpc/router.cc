@@ -7,8 +7,8 @@
 #include <set>
 #include <stdexcept>
 
-#include "service/http/percent.h"
-#include "service/http/stream_broken.h"
+#include "service/http/message/percent.h"
+#include "service/http/message/stream_broken.h"
 #include "service/rpc/call.h"
 #include "service/rpc/cors.h"
 #include "service/rpc/error_answer.h"
@@ -182,7 +182,7 @@ void Router::serve_below(std::string prefix, Api api) {
 
 namespace {
 
-constexpr std::chrono::seconds kAskAgain{1};
+constexpr std::chrono::milliseconds kAskAgain{250};
 
 // Ends a stream when its caller loses access, e.g. because the token expired or was revoked.
 class CheckedSink : public StreamSink {
@@ -317,6 +317,15 @@ void Router::handle(const HttpRequest& request, HttpResponse& response) const {
                     to_connect_error(std::current_exception(), request.request_id, options_),
                     response);
   }
+}
+
+std::vector<std::string> Router::routes() const {
+  std::vector<std::string> paths;
+  for (const auto& [path, handler] : tables_->plain) paths.push_back(path);
+  for (const auto& [path, handler] : tables_->below) paths.push_back(path);
+  for (const auto& [path, api] : tables_->apis) paths.push_back(path);
+  for (const auto& [path, method] : tables_->methods) paths.push_back(path);
+  return paths;
 }
 
 std::vector<std::string> Router::services() const {

@@ -15,9 +15,9 @@
 #include <utility>
 #include <vector>
 
-#include "service/http/limits.h"
-#include "service/http/listen_address.h"
-#include "service/http/message.h"
+#include "service/http/admission/limits.h"
+#include "service/http/message/message.h"
+#include "service/http/net/listen_address.h"
 #include "service/rpc/caller.h"
 #include "service/rpc/context.h"
 #include "service/rpc/error.h"
@@ -42,14 +42,15 @@ struct RouterOptions {
   std::vector<std::string> allowed_origins;
 
   /// Returns the caller, or throws ConnectError (unauthenticated). By default everybody is
-  /// anonymous and has all rights. Called again every second while a stream runs.
+  /// anonymous and has all rights. Called again four times a second while a stream runs.
   std::function<Caller(const HttpRequest&)> identify = [](const HttpRequest&) {
     return anonymous_caller();
   };
   /// Returns the check that runs before each call of a method. Called when the method is
   /// registered; may throw to refuse it. Unset: there are no checks.
   std::function<AccessCheck(const google::protobuf::MethodDescriptor&)> access_to;
-  bool require_reason = false;  ///< Tells handlers to refuse changes without a reason.
+  bool require_reason = false;              ///< Tells handlers to refuse changes without a reason.
+  const WriteHooks* write_hooks = nullptr;  ///< Passed to handlers.
   /// Turns exceptions of lower layers into answers, e.g. storage unavailable into `unavailable`.
   /// An exception that it does not know becomes `internal` with the request id.
   std::function<std::optional<ConnectError>(std::exception_ptr)> translate;
@@ -132,6 +133,18 @@ class Router {
               });
   }
 
+  /// The same for a handler that returns the encoded response, such as from a cache.
+  template <class Request, class Response>
+  void unary_encoded(const google::protobuf::MethodDescriptor* method,
+                     std::function<std::string(const RequestContext&, Request&, Codec)> handler) {
+    add_unary(method, false, Request::default_instance(), Response::default_instance(),
+              [handler = std::move(handler)](const RequestContext& context,
+                                             google::protobuf::Message& request,
+                                             const MessageSink& answer) {
+                answer.send(handler(context, static_cast<Request&>(request), answer.codec));
+              });
+  }
+
   /// Serves a server-streaming method: `void handler(const RequestContext&, const Request&,
   /// MessageStream<Response>&)`. The stream ends when the handler returns, or with the ConnectError
   /// it throws.
@@ -149,6 +162,8 @@ class Router {
         });
   }
 
+  /// Every registered path and prefix.
+  std::vector<std::string> routes() const;
   /// The full names of the registered services.
   std::vector<std::string> services() const;
   /// The files that declare them and what these import, imports first.

@@ -11,7 +11,7 @@
 #include <vector>
 
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/compression.h"
 #include "service/rpc/error_answer.h"
 #include "service/rpc/frame.h"
@@ -219,10 +219,11 @@ void answer_message(const RpcMethod& method, const RouterOptions& options, const
   google::protobuf::Arena arena;
   google::protobuf::Message* const message = method.request->New(&arena);
   bytes.decode(wire.codec, context, message);
-  method.unary(context, *message, [&](const google::protobuf::Message& answer) {
+  const auto send = [&](std::string encoded) {
     if (method.no_side_effects) context.keep_going();
-    out.send(answer);
-  });
+    out.send_encoded(std::move(encoded));
+  };
+  method.unary(context, *message, {wire.codec, std::ref(send)});
 }
 
 // Answers each message when it has arrived, until the caller has no more, or sends nothing for

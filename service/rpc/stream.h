@@ -1,6 +1,6 @@
 #pragma once
 
-#include "service/http/message.h"
+#include "service/http/message/message.h"
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
 #include "service/rpc/wire.h"

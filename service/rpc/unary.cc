@@ -7,9 +7,10 @@
 #include <optional>
 
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
-#include "service/http/percent.h"
-#include "service/http/stream_broken.h"
+#include "service/http/message/etag.h"
+#include "service/http/message/gzip.h"
+#include "service/http/message/percent.h"
+#include "service/http/message/stream_broken.h"
 #include "service/rpc/compression.h"
 #include "service/rpc/error_answer.h"
 #include "service/rpc/message_bytes.h"
@@ -37,11 +38,10 @@ void set_notes(const AnswerNotes& notes, HttpResponse& response) {
   response.record.key = notes.log_key;
 }
 
-void set_message(Codec codec, const google::protobuf::Message& message, bool compress,
-                 HttpResponse& response) {
+void set_message(Codec codec, std::string encoded, bool compress, HttpResponse& response) {
   response.status = 200;
   response.content_type = codec == Codec::kJson ? "application/json" : "application/proto";
-  response.body = encode_message(codec, message);
+  response.body = std::move(encoded);
   if (compress && worth_compressing(response.body.size())) {
     response.body = gzip(response.body);
     response.set_header("Content-Encoding", "gzip");
@@ -71,11 +71,13 @@ void call_unary(const RpcMethod& method, const RouterOptions& options, const Una
   google::protobuf::Message* const message = method.request->New(&arena);
   bytes.decode(input.codec, context, message);
   const bool compress = accepts_gzip(request.head.field("Accept-Encoding"));
-  method.unary(context, *message, [&](const google::protobuf::Message& answer) {
+  const auto send = [&](std::string encoded) {
     // If the caller has given up, a late read is useless. But a write that happened is reported.
     if (method.no_side_effects) context.keep_going();
-    set_message(input.codec, answer, compress, response);
-  });
+    if (request.head.method != "POST" && set_etag(request.head, encoded, response)) return;
+    set_message(input.codec, std::move(encoded), compress, response);
+  };
+  method.unary(context, *message, {input.codec, std::ref(send)});
   response.record.code = "ok";
 }
 

@@ -2,7 +2,7 @@
 
 #include <algorithm>
 
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 
 namespace writ {
 

@@ -43,4 +43,20 @@ std::vector<Position> ChainOrigins::find(const std::vector<SettingSource>& sourc
   return found;
 }
 
+std::shared_ptr<ReadyChain> ReadyChains::find(const std::shared_ptr<const ResolvedChain>& chain) {
+  {
+    const std::scoped_lock lock(mutex_);
+    if (const auto* kept = kept_.find(chain)) return *kept;
+  }
+  auto made = std::make_shared<ReadyChain>(levels_of(chain->scopes), chain->resolution);
+  const std::scoped_lock lock(mutex_);
+  kept_.keep(chain, made, chain->bytes);
+  return made;
+}
+
+void ReadyChains::forget() {
+  const std::scoped_lock lock(mutex_);
+  kept_.clear();
+}
+
 }  // namespace writ

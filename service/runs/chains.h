@@ -2,6 +2,7 @@
 
 #include <array>
 #include <functional>
+#include <memory>
 #include <mutex>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 #include <vector>
 
 #include "events/types.h"
+#include "projections/settings/chain_cache.h"
 #include "schema/runs/apply.h"
 
 namespace writ {
@@ -36,10 +38,24 @@ class ChainOrigins {
 
 /// A chain of records, ready to be applied.
 struct ReadyChain {
-  explicit ReadyChain(const std::vector<Level>& levels) : settings(levels) {}
+  ReadyChain(ScopeChain levels, const Resolution& resolution) : settings(levels, resolution) {}
 
   const ReadySettings settings;
   ChainOrigins origins;
+};
+
+/// Prepares each resolved chain once. Thread-safe.
+class ReadyChains {
+ public:
+  /// Keeps about `capacity` bytes.
+  explicit ReadyChains(std::size_t capacity = std::size_t{32} << 20) : kept_(capacity) {}
+
+  std::shared_ptr<ReadyChain> find(const std::shared_ptr<const ResolvedChain>& chain);
+  void forget();
+
+ private:
+  std::mutex mutex_;
+  BoundedCache<std::shared_ptr<const ResolvedChain>, std::shared_ptr<ReadyChain>> kept_;
 };
 
 }  // namespace writ

@@ -1,60 +1,49 @@
 #include "service/runs/service.h"
 
-#include <array>
 #include <memory>
 
+#include "events/log/cache/stale_reads.h"
+#include "projections/settings/guards.h"
 #include "projections/settings/table.h"
 #include "schema/runs/apply.h"
+#include "schema/settings/guard_diff.h"
+#include "service/api/requests.h"
 #include "service/audit/point.h"
-#include "service/settings/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {
 namespace {
 
-/// The record of one scope, in the version that is in effect.
-struct ChainLevel {
-  ScopeKey key;
-  StreamVersion version;
+/// The versions of one scope that are in effect; 0 where it has none.
+struct LevelVersions {
+  StreamVersion record, guard;
 };
 
-/// The existing records of a chain, broadest first, at a position, and their settings.
+/// The chain of `key` at a position, broadest first, and its settings.
 struct Chain {
+  ScopeKey key;
   Position position;
-  std::vector<ChainLevel> levels;
+  std::vector<LevelVersions> levels;
   std::shared_ptr<ReadyChain> ready;
 };
 
-Chain chain_now(SettingsReader& reader, ChainCache<ReadyChain>& chains, const ScopeKey& key,
+Chain chain_now(SettingsReader& reader, ReadyChains& chains, const ScopeKey& key,
                 const RequestContext& context) {
-  const std::vector<ScopeKey> keys = key.levels();
-  std::vector<std::string> names;
-  for (const ScopeKey& one : keys) names.push_back(one.storage_key());
-  const SettingsReader::Found read = reader.fetch(names, context.deadline);
-  Chain chain{read.head, {}, {}};
-  ChainCache<ReadyChain>::Records records;
-  for (std::size_t i = 0; i < keys.size(); ++i) {
-    if (!read.stored[i]) continue;
-    chain.levels.push_back({keys[i], {read.stored[i]->version}});
-    records[i] = read.stored[i];
-  }
-  chain.ready =
-      chains.find(records, [](const auto& levels) { return std::make_shared<ReadyChain>(levels); });
+  const SettingsReader::Resolved read = reader.chain(key, context.deadline);
+  Chain chain{key, read.head, {}, chains.find(read.chain)};
+  for (const auto& [record, guard] : read.chain->scopes)
+    chain.levels.push_back({{record ? record->version : 0}, {guard ? guard->version : 0}});
   return chain;
 }
 
 Chain chain_then(ConnectionPool& past, const ScopeKey& key, const audit::v1::Point& at,
                  const RequestContext& context) {
   return past.read(context.deadline, [&](Connection& connection) {
-    Chain chain{resolve_point(connection, at, key, "at"), {}, {}};
-    const std::vector<StoredAt> records = chain_at(connection, context.caller, key, chain.position);
-    std::vector<Level> levels;
-    for (const StoredAt& one : records) {
-      if (!one.event) continue;
-      chain.levels.push_back({one.key, one.event->version});
-      levels.push_back({one.key.scope(), &one.settings});
-    }
-    chain.ready = std::make_shared<ReadyChain>(levels);
+    const ChainAt then = chain_at(connection, context.caller, key, at, "at");
+    Chain chain{
+        key, then.position, {}, std::make_shared<ReadyChain>(then.levels(), then.resolution)};
+    for (const StoredAt& one : then.scopes)
+      chain.levels.push_back({one.event ? one.event->version : StreamVersion(), one.guard_version});
     return chain;
   });
 }
@@ -62,13 +51,17 @@ Chain chain_then(ConnectionPool& past, const ScopeKey& key, const audit::v1::Poi
 /// Looks up the origins that are not cached for a chain.
 std::vector<Position> look_up(const std::vector<SettingSource>& sources, const Chain& chain,
                               LeafOrigins& origins, const RequestContext& context) {
-  std::array<const ChainLevel*, 3> of_scope{};
-  for (const ChainLevel& level : chain.levels)
-    of_scope[static_cast<std::size_t>(level.key.scope())] = &level;
+  const std::vector<ScopeKey> keys = chain.key.levels();
   std::vector<VersionedPath> paths;
   for (const SettingSource& source : sources) {
-    const ChainLevel& level = *of_scope[static_cast<std::size_t>(source.scope_level)];
-    paths.push_back({settings_stream(level.key).value, level.version, std::string(source.setting)});
+    const auto level = static_cast<std::size_t>(source.scope_level);
+    const std::string path(source.setting);
+    const auto* const constraint = chain.ready->settings.resolved.resolution().find(path);
+    if (constraint != nullptr && constraint->has_exception())
+      paths.push_back({guard_stream(keys[level]).value, chain.levels[level].guard,
+                       aspect_path(kExceptionAspect, path)});
+    else
+      paths.push_back({settings_stream(keys[level]).value, chain.levels[level].record, path});
   }
   return origins.find(paths, context.deadline);
 }
@@ -110,7 +103,7 @@ void ApplyService::apply_run(const RequestContext& context, apply::v1::ApplyRunR
       apply_settings(chain.ready->settings, response->mutable_run_spec(), response->mutable_tasks(),
                      response->GetArena(), [&] { context.keep_going(); });
   refuse(std::move(explained.violations).take());
-  tell_positions(explained.changes, chain, sources_.origins, context);
+  if (!StaleReads::happened()) tell_positions(explained.changes, chain, sources_.origins, context);
 
   response->set_position(static_cast<std::uint64_t>(chain.position.value));
   response->mutable_changes()->Swap(&explained.changes);

@@ -36,7 +36,7 @@ class ApplyService {
 
  private:
   ApplySources sources_;
-  ChainCache<ReadyChain> ready_;
+  ReadyChains ready_;
 };
 
 /// Serves the method. `service` must outlive the router.

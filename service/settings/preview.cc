@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "schema/settings/leaf_diff.h"
-#include "schema/settings/merge.h"
 
 namespace writ {
 namespace {
@@ -28,11 +27,10 @@ LeafValue value_at(const std::vector<LeafEntry>& entries, const std::string& pat
 
 }  // namespace
 
-Preview::Preview(const flyteidl2::settings::SettingsKey& key, std::vector<Stored> chain,
+Preview::Preview(const flyteidl2::settings::SettingsKey& key, ChainState chain,
                  const Settings& after)
-    : org_(key.org()), above_(std::move(chain)), after_(after) {
-  if (above_.back()) before_ = above_.back()->settings;
-  above_.pop_back();
+    : org_(key.org()), chain_(std::move(chain)), after_(after) {
+  if (chain_.back().record) before_ = chain_.back().record->settings;
   for (LeafChange& leaf : diff_settings(before_, after_)) {
     omit_large_values(&leaf);
     *response_.add_written() = std::move(leaf);
@@ -50,40 +48,37 @@ Preview::Preview(const flyteidl2::settings::SettingsKey& key, std::vector<Stored
 }
 
 Settings Preview::in_effect(const Settings& changed, const ScopeKey& key,
-                            const Stored& record) const {
-  std::vector<Level> chain;
-  const auto add = [&](const Settings& settings) {
-    chain.push_back({static_cast<Scope>(chain.size()), &settings});
-  };
-  static const Settings nothing;
-  for (const Stored& one : above_) add(one ? one->settings : nothing);
-  add(changed);
-  if (!record) return merge(chain);
-  if (key.scope() == Scope::kProject && above_.empty())
-    add(domain_settings_ && domain_.domain == key.domain ? domain_settings_->settings : nothing);
-  add(record->settings);
-  return merge(chain);
+                            const ScopeState* below) const {
+  ChainState chain = chain_;
+  if (below != nullptr) {
+    if (key.scope() == Scope::kProject && chain_.size() == 1)
+      chain.push_back(domain_.domain == key.domain ? domain_state_ : ScopeState());
+    chain.push_back(*below);
+  }
+  std::vector<ChainLevel> levels = levels_of(chain);
+  levels[chain_.size() - 1].settings = &changed;
+  return resolve(levels, now_).settings;
 }
 
-bool Preview::has_a_say(const Stored& record) const {
-  return record && std::ranges::any_of(changed_, [&](const Setting* setting) {
-           return setting->find_in(record->settings) != nullptr;
-         });
+bool Preview::has_a_say(const ScopeState& state) const {
+  return state.guard || (state.record && std::ranges::any_of(changed_, [&](const Setting* setting) {
+                           return setting->find_in(state.record->settings) != nullptr;
+                         }));
 }
 
-void Preview::add_below(const ScopeKey& key, const Stored& record) {
+void Preview::add_below(const ScopeKey& key, const ScopeState& state) {
   if (key.scope() == Scope::kDomain) {
     domain_ = key;
-    domain_settings_ = record;
+    domain_state_ = state;
   }
   // Most scopes do not set any of the changed settings, and need no merge.
   const bool follows =
-      !has_a_say(record) && !(domain_.domain == key.domain && has_a_say(domain_settings_));
+      !has_a_say(state) && !(domain_.domain == key.domain && has_a_say(domain_state_));
   std::vector<LeafChange> changes;
   std::vector<LeafEntry> now;
   if (!follows) {
-    const Settings after = in_effect(after_, key, record);
-    changes = diff_settings(in_effect(before_, key, record), after);
+    const Settings after = in_effect(after_, key, &state);
+    changes = diff_settings(in_effect(before_, key, &state), after);
     now = leaf_entries(after);
   }
   for (settings::v1::PreviewedLeaf& leaf : *response_.mutable_in_effect()) {

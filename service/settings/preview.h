@@ -5,7 +5,7 @@
 #include <string>
 #include <vector>
 
-#include "projections/settings/parsed_rows.h"
+#include "projections/settings/chain_cache.h"
 #include "schema/settings/scope.h"
 #include "schema/settings/setting.h"
 #include "writ/settings/v1/scopes.pb.h"
@@ -16,33 +16,32 @@ namespace writ {
 /// added, at the scopes below.
 class Preview {
  public:
-  using Stored = std::shared_ptr<const StoredSettings>;  ///< Null: no record.
-
-  /// `chain` are the records from the instance down to `key`, and `after` is the new record of
+  /// `chain` are the scopes from the instance down to `key`, and `after` is the new record of
   /// `key`, pruned.
-  Preview(const flyteidl2::settings::SettingsKey& key, std::vector<Stored> chain,
+  Preview(const flyteidl2::settings::SettingsKey& key, ChainState chain,
           const flyteidl2::settings::Settings& after);
 
   /// Whether nothing in effect changes, so that the scopes below need no check.
   bool changes_nothing() const { return response_.in_effect().empty(); }
 
   /// Adds a scope below that has a record. A domain comes before its projects.
-  void add_below(const ScopeKey& key, const Stored& record);
+  void add_below(const ScopeKey& key, const ScopeState& state);
 
   settings::v1::PreviewChangeResponse take() &&;
 
  private:
   flyteidl2::settings::Settings in_effect(const flyteidl2::settings::Settings& changed,
-                                          const ScopeKey& key, const Stored& record) const;
-  bool has_a_say(const Stored& record) const;
+                                          const ScopeKey& key, const ScopeState* below) const;
+  bool has_a_say(const ScopeState& state) const;
 
   std::string org_;
-  std::vector<Stored> above_;
+  ChainState chain_;
+  const Instant now_ = wall_clock();
   flyteidl2::settings::Settings before_, after_;
   std::vector<const Setting*> changed_;
   std::size_t most_named_;
   ScopeKey domain_;  // the last one that was added
-  Stored domain_settings_;
+  ScopeState domain_state_;
   settings::v1::PreviewChangeResponse response_;
 };
 

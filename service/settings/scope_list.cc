@@ -4,15 +4,15 @@
 #include <map>
 #include <stdexcept>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/settings/history.h"
 #include "projections/settings/scope_list.h"
 #include "projections/settings/table.h"
 #include "schema/json/protojson.h"
 #include "schema/settings/setting.h"
 #include "schema/text/quote.h"
+#include "service/api/requests.h"
 #include "service/rpc/error.h"
-#include "service/settings/requests.h"
 #include "service/settings/write_decision.h"
 
 namespace writ {
@@ -48,7 +48,7 @@ ListedRecords wanted_records(Connection& connection, const Caller& caller,
     for (const auto* step : setting->steps) wanted.steps.push_back(step->json_name());
   }
   if (request.position() == 0) return wanted;
-  if (caller.role < Role::kAuditor)
+  if (!caller.may_anywhere(Role::kAuditor))
     throw ConnectError(Code::kPermissionDenied, "an earlier position needs the role auditor; " +
                                                     caller.name + " has viewer");
   const Position head = read_head(connection).position;
@@ -77,13 +77,10 @@ std::vector<KeyRange> readable_ranges(const Caller& caller, const ScopeKey& want
   if (caller.may(Role::kViewer, wanted)) return {scopes_from(wanted)};
   const KeyRange all = scopes_from(wanted);
   std::vector<KeyRange> ranges;
-  for (const RoleScope& held : caller.scopes) {
-    const std::string text = held.text();
-    if (text == "*" || text.starts_with("ns:")) continue;
-    const std::size_t slash = text.find('/');
-    const KeyRange range =
-        scopes_from(slash == text.npos ? ScopeKey{text, ""}
-                                       : ScopeKey{text.substr(0, slash), text.substr(slash + 1)});
+  for (const Grant& held : caller.grants) {
+    const std::optional<ScopeKey> key = held.scope.key();
+    if (!key) continue;
+    const KeyRange range = scopes_from(*key);
     if (range.low >= all.low && range.low < all.high) ranges.push_back(range);
   }
   std::ranges::sort(ranges, {}, &KeyRange::low);
@@ -170,15 +167,17 @@ ListScopesResponse list_scopes(Connection& connection, const RequestContext& con
   const ScopeKey wanted = request.has_key() ? checked_key(context, &request.key()) : ScopeKey();
   const std::size_t size = page_size(request);
   const ListedRecords records = wanted_records(connection, context.caller, request);
-  const auto ranges = readable_ranges(context.caller, wanted);
+  Caller caller = context.caller;
+  if (records.at.value > 0)  // only where the caller may read history
+    std::erase_if(caller.grants, [](const Grant& held) { return held.role < Role::kAuditor; });
+  const auto ranges = readable_ranges(caller, wanted);
   std::vector<ListedScope> scopes = find_scopes(connection, records, ranges, request, size + 1);
   const std::size_t most = std::min(size, scopes.size());
   std::size_t count = 0;
   for (std::size_t bytes = 0; count < most && bytes < kFullPage;) {
     context.keep_going();
     const std::size_t next = std::min(count + kRecordsAtOnce, most);
-    bytes +=
-        add_records(connection, context.caller, records.at, &scopes[count], scopes.data() + next);
+    bytes += add_records(connection, caller, records.at, &scopes[count], scopes.data() + next);
     count = next;
   }
   ListScopesResponse response;

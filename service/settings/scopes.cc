@@ -4,7 +4,7 @@
 
 #include "projections/settings/table.h"
 #include "schema/text/near_miss.h"
-#include "service/settings/requests.h"
+#include "service/api/requests.h"
 #include "service/settings/scope_list.h"
 #include "writ/settings/v1/scopes.pb.h"
 

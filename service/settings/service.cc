@@ -1,29 +1,27 @@
 #include "service/settings/service.h"
 
-#include <algorithm>
-
-#include "projections/settings/scope_list.h"
-#include "projections/settings/table.h"
 #include "schema/json/protojson.h"
 #include "schema/json/stable_bytes.h"
 #include "schema/json/unknown_fields.h"
 #include "schema/settings/leaf.h"
 #include "schema/settings/leaf_diff.h"
-#include "schema/settings/merge.h"
 #include "schema/settings/prune.h"
 #include "schema/settings/scope.h"
 #include "schema/settings/validate.h"
+#include "service/api/requests.h"
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
 #include "service/settings/preview.h"
-#include "service/settings/requests.h"
+#include "service/settings/protection.h"
+#include "service/settings/record_response.h"
+#include "service/settings/scope_walk.h"
+#include "service/settings/submit.h"
+#include "service/settings/write_hooks.h"
 
 namespace writ {
 namespace {
 
 using flyteidl2::settings::SettingsRecord;
-
-constexpr std::size_t kScopesAtOnce = 64;  // each may have a mebibyte
 
 std::vector<std::string> storage_keys(const std::vector<ScopeKey>& levels) {
   std::vector<std::string> keys;
@@ -35,82 +33,104 @@ std::vector<std::string> storage_keys(const std::vector<ScopeKey>& levels) {
 /// else waits for it.
 std::optional<std::vector<std::string>> changed_from(SettingsReader& reader, const ScopeKey& key,
                                                      StreamVersion expected,
-                                                     const flyteidl2::settings::Settings& after) {
+                                                     const LeafList& after) {
   if (expected.value == 0) return changed_paths({}, after);
   const auto before = reader.recall(key.storage_key());
   if (!before || before->version != expected.value || before->has_newer) return std::nullopt;
   return changed_paths(before->settings, after);
 }
 
-/// What a validated write stores.
+/// What a validated write stores. `exact`: it has nothing to prune and no unknown fields.
 template <typename Request>
-SettingsRecord wanted_record(const RequestContext& context, const Request& request) {
+SettingsRecord wanted_record(const RequestContext& context, const Request& request,
+                             bool exact = false) {
   SettingsRecord record;
   *record.mutable_key() = request.key();
-  *record.mutable_settings() = request.settings();
-  prune(record.mutable_settings());
   context.set_log_key(scope_key(request.key()).storage_key());
-  // This server cannot store a newer client's setting; it must not be lost silently.
-  const std::vector<std::string> unknown = unknown_fields(request);
-  for (const std::string& field : unknown) context.warn_ignored(field);
-  if (!unknown.empty()) record.mutable_settings()->DiscardUnknownFields();
-  // A forgotten state would silently remove a limit.
-  for_each_leaf(request.settings(), [&](const Leaf& leaf) {
-    if (!leaf.has_value() &&
-        leaf.message->GetReflection()->HasField(*leaf.message, leaf.shape.value))
-      context.warn_ignored("settings." + leaf.path + "." + leaf.shape.value->name() +
-                           " (its state is not SETTING_STATE_VALUE)");
-  });
+  if (exact) {
+    *record.mutable_settings() = request.settings();
+  } else {
+    // This server cannot store a newer client's setting; it must not be lost silently.
+    const std::vector<std::string> unknown = unknown_fields(request);
+    for (const std::string& field : unknown) context.warn_ignored(field);
+    *record.mutable_settings() = settings_to_store(context, request.settings(), "settings");
+    if (!unknown.empty()) record.mutable_settings()->DiscardUnknownFields();
+  }
   check_ignored(context);
   return record;
 }
 
-/// Sends a validated write through the sequencer and returns the stored record.
+/// Sends a validated write through the sequencer and returns the encoded response.
 template <typename Request>
-SettingsRecord write(Sequencer& sequencer, SettingsReader& reader, const RequestContext& context,
-                     const Request& request, SettingsCommand::Kind kind, StreamVersion expected) {
-  SettingsRecord record = wanted_record(context, request);
+std::string write(Sequencer& sequencer, SettingsReader& reader, const RequestContext& context,
+                  const Request& request, const LeafList& sent, Codec codec,
+                  StreamVersion expected) {
+  const auto kind =
+      expected.value == 0 ? SettingsCommand::Kind::kCreate : SettingsCommand::Kind::kUpdate;
+  // Usually a request is stored as it is, and the one walk in `sent` serves every step.
+  const bool exact = is_pruned(sent) &&
+                     (codec == Codec::kJson || unknown_fields(request).empty()) &&
+                     (context.write_hooks == nullptr || context.write_hooks->keep_omitted.empty());
+  SettingsRecord record = wanted_record(context, request, exact);
   const ScopeKey key = scope_key(request.key());
-  SettingsCommand command{kind, key, write_json(record.settings()), expected};
-  command.changed_paths = changed_from(reader, key, expected, record.settings());
   std::string print;
   if (!context.idempotency_key.empty())
     print = command_fingerprint(
         kind == SettingsCommand::Kind::kCreate ? "CreateSettings" : "UpdateSettings", key, expected,
         stable_bytes(record.settings()));
+  keep_omitted_settings(context, reader, request.settings(), expected, &record);
+  SettingsCommand command{kind, key, write_json(record.settings()), expected};
+  command.changed_paths = exact ? changed_from(reader, key, expected, sent)
+                                : changed_from(reader, key, expected, LeafList(record.settings()));
   const std::string text = command.payload;
-  const Accepted accepted =
-      submit_settings(sequencer, context, std::move(command), std::move(print));
+  // No record has the largest version, so that write fails.
+  const auto next = static_cast<std::int64_t>(static_cast<std::uint64_t>(expected.value) + 1);
+  const auto content = std::make_shared<const StoredSettings>(
+      StoredSettings{std::move(*record.mutable_settings()), next});
+  command.content = content;
+  ChangeSet set;
+  set.records.push_back(std::move(command));
+  set.parsed = reader.parsed_events();
+  const Accepted accepted = submit_changes(sequencer, context, std::move(set), std::move(print));
   const std::int64_t version = accepted.events.back().version.value;
-  if (!accepted.replayed) reader.remember(key.storage_key(), version, text, record.settings());
-  record.set_version(static_cast<std::uint64_t>(version));
-  return record;
+  if (!accepted.replayed) reader.parsed_events()->keep(key.storage_key(), text, content);
+  return record_response(codec, request.key(),
+                         codec == Codec::kJson ? text : stable_bytes(content->settings),
+                         static_cast<std::uint64_t>(version));
 }
 
 template <typename Request>
-std::vector<Violation> validate_write(const Request& request) {
+std::vector<Violation> validate_write(const Request& request, const LeafList& sent) {
   std::vector<Violation> violations = validate_key(key_of(request));
   for (Violation& violation :
-       validate_settings(request.has_settings() ? &request.settings() : nullptr))
+       validate_settings(request.has_settings() ? &request.settings() : nullptr, sent.leaves))
     violations.push_back(std::move(violation));
   return violations;
 }
 
 }  // namespace
 
-flyteidl2::settings::GetSettingsResponse SettingsService::get_settings(
-    const RequestContext& context, const flyteidl2::settings::GetSettingsRequest& request) {
-  const auto levels = checked_key(context, key_of(request)).levels();
-  auto stored = reader_.fetch(storage_keys(levels), context.deadline).stored;
-  decltype(merged_)::Records records;
-  std::ranges::move(stored, records.begin());
-  flyteidl2::settings::GetSettingsResponse response;
-  SettingsRecord& record = *response.mutable_settingsrecord();
-  *record.mutable_key() = request.key();
-  *record.mutable_settings() = *merged_.find(records, [](const auto& chain) {
-    return std::make_shared<const flyteidl2::settings::Settings>(merge(chain));
+flyteidl2::settings::Settings settings_to_store(const RequestContext& context,
+                                                const flyteidl2::settings::Settings& sent,
+                                                const std::string& field) {
+  // A forgotten state would silently remove a limit.
+  for_each_leaf(sent, [&](const Leaf& leaf) {
+    if (!leaf.has_value() &&
+        leaf.message->GetReflection()->HasField(*leaf.message, leaf.shape.value))
+      context.warn_ignored(field + "." + leaf.path + "." + leaf.shape.value->name() +
+                           " (its state is not SETTING_STATE_VALUE)");
   });
-  return response;
+  flyteidl2::settings::Settings settings = sent;
+  prune(&settings);
+  return settings;
+}
+
+std::string SettingsService::get_settings(const RequestContext& context,
+                                          const flyteidl2::settings::GetSettingsRequest& request,
+                                          Codec codec) {
+  const ScopeKey key = checked_key(context, key_of(request));
+  return record_response(codec, request.key(),
+                         *reader_.encoded(key, codec == Codec::kJson, context.deadline), 0);
 }
 
 flyteidl2::settings::GetSettingsForEditResponse SettingsService::get_settings_for_edit(
@@ -130,52 +150,50 @@ flyteidl2::settings::GetSettingsForEditResponse SettingsService::get_settings_fo
   return response;
 }
 
-flyteidl2::settings::CreateSettingsResponse SettingsService::create_settings(
-    const RequestContext& context, const flyteidl2::settings::CreateSettingsRequest& request) {
-  refuse(validate_write(request));
-  flyteidl2::settings::CreateSettingsResponse response;
-  *response.mutable_settingsrecord() =
-      write(sequencer_, reader_, context, request, SettingsCommand::Kind::kCreate, {0});
-  return response;
+std::string SettingsService::create_settings(
+    const RequestContext& context, const flyteidl2::settings::CreateSettingsRequest& request,
+    Codec codec) {
+  const LeafList sent(request.settings());
+  refuse(validate_write(request, sent));
+  return write(sequencer_, reader_, context, request, sent, codec, {0});
 }
 
-flyteidl2::settings::UpdateSettingsResponse SettingsService::update_settings(
-    const RequestContext& context, const flyteidl2::settings::UpdateSettingsRequest& request) {
-  std::vector<Violation> violations = validate_write(request);
+std::string SettingsService::update_settings(
+    const RequestContext& context, const flyteidl2::settings::UpdateSettingsRequest& request,
+    Codec codec) {
+  const LeafList sent(request.settings());
+  std::vector<Violation> violations = validate_write(request, sent);
   if (request.version() == 0)
     violations.push_back({"version", "a version is required; use CreateSettings for a new record"});
   refuse(violations);
-  flyteidl2::settings::UpdateSettingsResponse response;
-  *response.mutable_settingsrecord() =
-      write(sequencer_, reader_, context, request, SettingsCommand::Kind::kUpdate,
-            expected_version(request.version()));
-  return response;
+  return write(sequencer_, reader_, context, request, sent, codec,
+               expected_version(request.version()));
 }
 
 settings::v1::PreviewChangeResponse SettingsService::preview_change(
     const RequestContext& context, const settings::v1::PreviewChangeRequest& request) {
-  refuse(validate_write(request));
+  const LeafList sent(request.settings());
+  refuse(validate_write(request, sent));
   const SettingsRecord record = wanted_record(context, request);
   const ScopeKey key = scope_key(request.key());
   // Read this first: if the check then finds the expected version, this is that version.
-  const auto chain = reader_.fetch(storage_keys(key.levels()), context.deadline).stored;
+  const auto chain = reader_.chain(key, context.deadline).chain;
   const auto kind =
       request.version() == 0 ? SettingsCommand::Kind::kCreate : SettingsCommand::Kind::kUpdate;
-  check_settings(sequencer_, context,
-                 {kind, key, write_json(record.settings()), expected_version(request.version())});
-  Preview preview(request.key(), chain, record.settings());
-  std::string after = key.storage_key();
-  for (std::vector<std::string> keys; !preview.changes_nothing(); after = keys.back()) {
-    keys = pool_.read(context.deadline, [&](Connection& connection) {
-      return keys_with_settings(connection, scopes_from(key), after, kScopesAtOnce);
-    });
-    if (keys.empty()) break;
-    context.keep_going();
-    const auto stored = reader_.fetch(keys, context.deadline).stored;
-    for (std::size_t i = 0; i < keys.size(); ++i)
-      if (stored[i]) preview.add_below(parse_storage_key(keys[i]), stored[i]);
-  }
+  ChangeSet set;
+  set.records.push_back(
+      {kind, key, write_json(record.settings()), expected_version(request.version())});
+  set.parsed = reader_.parsed_events();
+  const ChangePlan plan = dry_run_changes(sequencer_, context, std::move(set));
+  Preview preview(request.key(), chain->scopes, record.settings());
+  if (!preview.changes_nothing())
+    visit_scopes_below(pool_, context, key, "",
+                       [&](const ScopeKey& below, const ScopeState& state) {
+                         preview.add_below(below, state);
+                         return true;
+                       });
   settings::v1::PreviewChangeResponse response = std::move(preview).take();
+  response.set_blocked(why_blocked(plan, context.caller, false));
   response.set_needs_reason(context.reason_required);
   return response;
 }
@@ -185,21 +203,21 @@ void register_settings_service(Router& router, SettingsService& service) {
   const auto method = [](const char* name) {
     return find_method(pb::SettingsRecord::descriptor(), "SettingsService", name);
   };
-  router.unary<pb::GetSettingsRequest, pb::GetSettingsResponse>(
-      method("GetSettings"), [&](const auto& context, const auto& request) {
-        return service.get_settings(context, request);
+  router.unary_encoded<pb::GetSettingsRequest, pb::GetSettingsResponse>(
+      method("GetSettings"), [&](const auto& context, const auto& request, Codec codec) {
+        return service.get_settings(context, request, codec);
       });
   router.unary<pb::GetSettingsForEditRequest, pb::GetSettingsForEditResponse>(
       method("GetSettingsForEdit"), [&](const auto& context, const auto& request) {
         return service.get_settings_for_edit(context, request);
       });
-  router.unary<pb::CreateSettingsRequest, pb::CreateSettingsResponse>(
-      method("CreateSettings"), [&](const auto& context, const auto& request) {
-        return service.create_settings(context, request);
+  router.unary_encoded<pb::CreateSettingsRequest, pb::CreateSettingsResponse>(
+      method("CreateSettings"), [&](const auto& context, const auto& request, Codec codec) {
+        return service.create_settings(context, request, codec);
       });
-  router.unary<pb::UpdateSettingsRequest, pb::UpdateSettingsResponse>(
-      method("UpdateSettings"), [&](const auto& context, const auto& request) {
-        return service.update_settings(context, request);
+  router.unary_encoded<pb::UpdateSettingsRequest, pb::UpdateSettingsResponse>(
+      method("UpdateSettings"), [&](const auto& context, const auto& request, Codec codec) {
+        return service.update_settings(context, request, codec);
       });
   using settings::v1::PreviewChangeRequest;
   router.unary<PreviewChangeRequest, settings::v1::PreviewChangeResponse>(

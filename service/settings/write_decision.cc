@@ -1,66 +1,260 @@
 #include "service/settings/write_decision.h"
 
-#include "events/log/erasure.h"
+#include <algorithm>
+
+#include "events/log/integrity/erasure.h"
+#include "projections/settings/guards.h"
 #include "projections/settings/history.h"
 #include "projections/settings/table.h"
+#include "schema/json/protojson.h"
+#include "schema/settings/guard_diff.h"
 #include "schema/settings/leaf_diff.h"
 #include "schema/settings/newer_settings.h"
+#include "service/api/proto_time.h"
+#include "service/api/requests.h"
+#include "service/settings/lock_rules.h"
+#include "service/settings/protection.h"
+#include "service/settings/write_hooks.h"
+#include "writ/settings/v1/errors.pb.h"
 
 namespace writ {
 namespace {
 
-/// What to add to the index for the change.
-std::optional<std::vector<std::string>> changed_paths_of(const SettingsCommand& command,
-                                                         const Latest& current) {
-  if (command.changed_paths) return command.changed_paths;
-  try {
-    return changed_paths(current ? settings_of(current->payload, current->position)
-                                 : flyteidl2::settings::Settings(),
-                         settings_of(command.payload, {}));
-  } catch (const CorruptLog&) {  // a record that cannot be read may still be replaced
-    return std::nullopt;
+constexpr std::size_t kMaxGuardBytes = 256 << 10;
+constexpr std::size_t kMaxChangedPaths = 250'000;
+constexpr std::size_t kMaxDiffBytes = 16 << 20;
+
+std::shared_ptr<settings::v1::VersionConflict> conflict_with(const StreamState& current) {
+  auto detail = std::make_shared<settings::v1::VersionConflict>();
+  detail->set_current_version(static_cast<std::uint64_t>(current.version.value));
+  detail->set_actor(current.actor);
+  *detail->mutable_time() = to_proto(current.recorded_at);
+  detail->set_position(static_cast<std::uint64_t>(current.position.value));
+  return detail;
+}
+
+/// The errors of CreateSettings and UpdateSettings, which are those of Flyte.
+void check_flyte_version(const SettingsCommand& command, const Latest& current) {
+  const auto error = [&](Code code, const std::string& what) {
+    return ConnectError(code, "settings " + what + ": " + command.key.storage_key());
+  };
+  if (command.kind == SettingsCommand::Kind::kCreate) {
+    if (current) throw error(Code::kAlreadyExists, "already exists");
+  } else if (!current) {
+    throw error(Code::kNotFound, "not found");
+  } else if (current->version != command.expected) {
+    throw error(Code::kFailedPrecondition, "version conflict").with_detail(conflict_with(*current));
   }
 }
 
-Decision decide(const SettingsCommand& command, Reader& reader) {
-  const StreamName stream = settings_stream(command.key);
-  Latest current = reader.latest(stream);
-  using Kind = SettingsRejected::Kind;
-  if (command.kind == SettingsCommand::Kind::kCreate) {
-    if (current) return Rejected{SettingsRejected{Kind::kAlreadyExists, std::move(current)}};
-    if (command.dry_run) return Rejected{SettingsRejected{Kind::kDryRun, nullptr}};
-    return std::vector<NewEvent>{{stream, kSettingsCreated, command.payload, command.detail,
-                                  changed_paths_of(command, current)}};
+[[noreturn]] void refuse_moved(const ScopeKey& key, const std::string& part,
+                               const StreamState& current, const std::string& base) {
+  throw refused_change(Code::kFailedPrecondition,
+                       current.actor + " changed the " + part + " of " + scope_phrase(key) +
+                           " at position " + std::to_string(current.position.value) +
+                           ", but this change is based on " + base + "; review it and start again",
+                       key)
+      .with_detail(conflict_with(current));
+}
+
+/// Empty for no record, and for one that cannot be read, which may still be replaced.
+std::shared_ptr<const StoredSettings> record_or_empty(PlannedState& state, const ScopeKey& key,
+                                                      bool* is_corrupt = nullptr) {
+  try {
+    if (auto record = state.record_before(key)) return record;
+  } catch (const CorruptLog&) {
+    if (is_corrupt != nullptr) *is_corrupt = true;
   }
-  if (!current) return Rejected{SettingsRejected{Kind::kNotFound, nullptr}};
-  if (current->version != command.expected)
-    return Rejected{SettingsRejected{Kind::kVersionConflict, std::move(current)}};
-  if (command.copied_from && is_erased(*command.copied_from, reader))
-    return Rejected{SettingsRejected{Kind::kErased, std::move(current)}};
-  if (command.dry_run) return Rejected{SettingsRejected{Kind::kDryRun, nullptr}};
-  // A revert restores everything that was there.
-  std::string payload = command.changed_paths || command.copied_from
-                            ? command.payload
-                            : keep_newer_settings(current->payload, command.payload);
-  return std::vector<NewEvent>{{stream, kSettingsUpdated, std::move(payload), command.detail,
-                                changed_paths_of(command, current)}};
+  return std::make_shared<const StoredSettings>();
+}
+
+class ChangePlanner {
+ public:
+  ChangePlanner(const ChangeSet& set, Reader& reader)
+      : set_(set), reader_(reader), state_(reader, set.parsed) {}
+
+  ChangePlan plan() && {
+    for (const SettingsCommand& command : set_.records) plan_record(command);
+    for (const guard::v1::ScopeChange& change : set_.guards) plan_guard(change);
+    for (auto& [name, changed] : state_.changes()) check_scope(changed);
+    plan_protection(set_, state_, &plan_);
+    if (set_.dry_run) describe();
+    return std::move(plan_);
+  }
+
+ private:
+  /// The rules for one changed scope, once the whole set is planned.
+  void check_scope(PlannedState::Changed& changed) {
+    check_locks(changed, state_, &plan_);
+    check_for_mirror(set_.hooks, changed.key, state_);
+  }
+
+  static void check_version(const ScopeKey& key, const std::string& part, const Latest& current,
+                            StreamVersion expected) {
+    if (expected == kAnyVersion || expected == (current ? current->version : StreamVersion()))
+      return;
+    const std::string base = "version " + std::to_string(expected.value);
+    if (current) refuse_moved(key, part, *current, base);
+    throw refused_change(Code::kNotFound,
+                         scope_phrase(key) + " has no " + part + " of " + base + "; send 0", key);
+  }
+
+  void check_base(const ScopeKey& key, const std::string& part, const Latest& current) const {
+    if (set_.base && current && current->position > *set_.base)
+      refuse_moved(key, part, *current, "position " + std::to_string(set_.base->value));
+  }
+
+  void plan_record(const SettingsCommand& command) {
+    const ScopeKey& key = command.key;
+    NewEvent event{settings_stream(key), "", command.payload, command.detail,
+                   command.changed_paths};
+    const Latest current = reader_.latest(event.stream);
+    const bool replaces = command.kind == SettingsCommand::Kind::kReplace;
+    if (replaces)
+      check_version(key, "settings", current, command.expected);
+    else
+      check_flyte_version(command, current);
+    if (command.copied_from && is_erased(*command.copied_from, reader_))
+      throw ConnectError(Code::kFailedPrecondition,
+                         "the version to revert to was just erased: " + key.storage_key());
+    auto content = command.content;
+    if (!content)
+      content = std::make_shared<const StoredSettings>(
+          StoredSettings{settings_of(command.payload, {}), 0});
+    bool is_corrupt = false;
+    if (!event.changed_paths) {
+      const auto before = record_or_empty(state_, key, &is_corrupt);
+      event.changed_paths = changed_paths(before->settings, content->settings);
+      // A revert restores everything that was there.
+      if (before->has_newer && !command.copied_from)
+        event.payload = keep_newer_settings(current->payload, command.payload);
+    }
+    if (replaces && event.changed_paths->empty() && !is_corrupt) return;
+    check_base(key, "settings", current);
+    PlannedState::Changed& changed = state_.change(key);
+    changed.after.record = std::move(content);
+    changed.paths = *event.changed_paths;
+    if (is_corrupt) {
+      for (const Setting& setting : all_settings()) changed.paths.push_back(setting.path);
+      event.changed_paths.reset();
+    }
+    paths_ += changed.paths.size();
+    if (paths_ > kMaxChangedPaths)
+      throw ConnectError(Code::kInvalidArgument,
+                         "a change set may change at most 250000 values; split it");
+    event.type = current ? kSettingsUpdated : kSettingsCreated;
+    plan_.events.push_back(std::move(event));
+  }
+
+  void plan_guard(const guard::v1::ScopeChange& change) {
+    const ScopeKey key = scope_key(change.key());
+    const Latest record = reader_.latest(settings_stream(key));
+    const Latest current = reader_.latest(guard_stream(key));
+    if (change.has_version())
+      check_version(key, "settings", record, expected_version(change.version()));
+    if (change.has_guard_version())
+      check_version(key, "guardrails", current, expected_version(change.guard_version()));
+    const auto before = state_.guard_before(key);
+    const auto after = std::make_shared<const StoredGuard>(
+        StoredGuard{changed_guard(set_, change, state_, &plan_), 0});
+    auto leaves = diff_guards(before ? before->guard : guard::v1::Guard(), after->guard);
+    if (leaves.empty()) return;
+    check_base(key, "settings", record);
+    check_base(key, "guardrails", current);
+    std::string payload = write_json(after->guard);
+    if (payload.size() > kMaxGuardBytes)
+      throw refused_change(Code::kInvalidArgument,
+                           "the locks and exceptions of " + scope_phrase(key) +
+                               " would take more than 256 KiB; lock whole maps, or remove some",
+                           key);
+    PlannedState::Changed& changed = state_.change(key);
+    // Lists and mirrors find scopes by their records, and an exception gives this one a value.
+    if (change.has_grant() && !record && !changed.after.record)
+      plan_record({SettingsCommand::Kind::kCreate, key, "{}", {0}});
+    plan_.events.push_back(
+        {guard_stream(key), kGuardUpdated, std::move(payload), {}, indexed_paths(leaves)});
+    changed.after.guard = after;
+    changed.guard_leaves = std::move(leaves);
+  }
+
+  void describe() {
+    const auto version_of = [&](const StreamName& stream) {
+      const Latest latest = reader_.latest(stream);
+      return static_cast<std::uint64_t>(latest ? latest->version.value : 0);
+    };
+    std::size_t bytes = 0;
+    for (const auto& [name, changed] : state_.changes()) {
+      plan_.after[name] = changed.after;
+      guard::v1::ScopeDiff& diff = plan_.diffs[name];
+      *diff.mutable_key() = settings_key(changed.key, "");
+      diff.set_version(version_of(settings_stream(changed.key)));
+      diff.set_guard_version(version_of(guard_stream(changed.key)));
+      if (changed.after.record)
+        for (auto& leaf : diff_settings(record_or_empty(state_, changed.key)->settings,
+                                        changed.after.record->settings))
+          *diff.add_leaves() = std::move(leaf);
+      for (const auto& leaf : changed.guard_leaves) *diff.add_leaves() = leaf;
+      bytes += diff.ByteSizeLong();
+      if (bytes > kMaxDiffBytes)
+        throw ConnectError(Code::kInvalidArgument,
+                           "the differences of a change set may take at most 16 MiB; split it");
+    }
+  }
+
+  const ChangeSet& set_;
+  Reader& reader_;
+  PlannedState state_;
+  ChangePlan plan_;
+  std::size_t paths_ = 0;
+};
+
+Decision decide_changes(const ChangeSet& set, Reader& reader) {
+  try {
+    ChangePlan plan = plan_changes(set, reader);
+    if (set.dry_run) return Rejected{std::move(plan)};
+    require_direct(plan, set.caller, set.emergency);
+    if (set.emergency)
+      for (NewEvent& event : plan.events) event.detail[kEmergencyDetail] = "true";
+    count_remaining(&plan.events);
+    return std::move(plan.events);
+  } catch (const ConnectError& e) {
+    return Rejected{e};
+  }
 }
 
 }  // namespace
 
-StreamName settings_stream(const ScopeKey& key) {
-  return {std::string(kSettingsStreamPrefix) + key.storage_key()};
+ChangePlan plan_changes(const ChangeSet& set, Reader& reader) {
+  return ChangePlanner(set, reader).plan();
+}
+
+std::vector<StreamName> streams_to_plan(const ChangeSet& set) {
+  std::vector<StreamName> streams;
+  const auto add = [&](const ScopeKey& key) {
+    for (const ScopeKey& level : key.levels()) {
+      streams.push_back(settings_stream(level));
+      streams.push_back(guard_stream(level));
+    }
+    if (key.scope() != Scope::kProject) streams.push_back({kProtectedStream});
+  };
+  for (const SettingsCommand& command : set.records) add(command.key);
+  for (const guard::v1::ScopeChange& change : set.guards) add(scope_key(change.key()));
+  return streams;
+}
+
+void count_remaining(std::vector<NewEvent>* events) {
+  for (std::size_t i = 0; i + 1 < events->size(); ++i)
+    (*events)[i].detail[kRemainingDetail] = std::to_string(events->size() - i - 1);
 }
 
 StreamKind settings_kind() {
   StreamKind kind = settings_streams();
   kind.name = kSettingsKind;
   kind.load = [](const std::any& body) {
-    return std::vector<StreamName>{
-        settings_stream(std::any_cast<const SettingsCommand&>(body).key)};
+    return streams_to_plan(std::any_cast<const ChangeSet&>(body));
   };
   kind.decide = [](const std::any& body, Reader& reader) {
-    return decide(std::any_cast<const SettingsCommand&>(body), reader);
+    return decide_changes(std::any_cast<const ChangeSet&>(body), reader);
   };
   return kind;
 }

@@ -16,7 +16,7 @@ import runtimes
 from with_writ import WritServer
 
 SERVICE = "flyteidl2.settings.SettingsService"
-FLOW = Path(__file__).parents[1] / "acceptance" / "flow"
+FLOW = Path(__file__).parents[1] / "acceptance" / "settings" / "flow"
 # The last one over HTTP/2.
 PROTOCOLS = ("connect", "grpcweb", "grpc")
 # buf's exit codes are those of gRPC, three bits to the left.

@@ -18,7 +18,7 @@ from with_writ import WritServer
 
 HERE = Path(__file__).parent
 PROTO = HERE.parents[1] / "schema" / "proto"
-FLOW = HERE.parent / "acceptance" / "flow"
+FLOW = HERE.parent / "acceptance" / "settings" / "flow"
 RUN_SECONDS = 600
 
 

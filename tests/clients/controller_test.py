@@ -32,13 +32,17 @@ class Controllers(unittest.TestCase):
     programs = {}
 
     def start(self, name):
-        """Returns the file with what the program says."""
+        """Returns the process, and the file with what it says."""
         log = tempfile.NamedTemporaryFile(mode="r")
         self.addCleanup(log.close)
-        running = subprocess.Popen([self.programs[name]], stderr=log.fileno(), env={**os.environ, "WRIT_URL": self.writ.url})
+        kubeconfig = Path(self.enterContext(tempfile.TemporaryDirectory())) / "kubeconfig"
+        kubeconfig.write_text(json.dumps({"clusters": [{"name": "writ", "cluster": {"server": self.writ.url}}], "current-context": "writ",
+                                          "contexts": [{"name": "writ", "context": {"cluster": "writ"}}]}))
+        running = subprocess.Popen([self.programs[name]], stderr=log.fileno(),
+                                   env={**os.environ, "WRIT_URL": self.writ.url, "KUBECONFIG": str(kubeconfig)})
         self.addCleanup(running.wait)
         self.addCleanup(running.terminate)
-        return log
+        return running, Path(log.name)
 
     def until(self, condition):
         deadline = time.monotonic() + SECONDS
@@ -69,23 +73,41 @@ class Controllers(unittest.TestCase):
             del wanted[note["metadata"]["name"]]
         self.until(lambda: {note["metadata"]["name"]: note["status"]["words"] for note in counted()} == wanted)
 
-    def test_leases_owners_finalizers_and_caches_work_and_events_do_no_harm(self):
+    def test_two_replicas_elect_a_leader_that_adopts_finalizes_and_records_events(self):
         here = f"{self.writ.url}/apis/{notes.API}/namespaces/v1:kept"
-        log = self.start("keeper")
+        lease = f"{self.writ.url}/apis/coordination.k8s.io/v1/namespaces/v1:kept/leases/keeper"
+        leader, leader_log = self.start("keeper")
+        holder = self.until(lambda: notes.call(lease))["spec"]["holderIdentity"]
+        _, standby_log = self.start("keeper")
+        existing = notes.create(self.writ.url, "v1:kept", ["first"])[0]
         task = notes.call(f"{here}/tasks", "POST", {"metadata": {"name": "first"}})
         # So it can go only after the program has seen it.
         self.assertEqual(task["metadata"]["finalizers"], ["acme.example/cleanup"])
-        note = self.until(lambda: notes.call(f"{here}/notes/first"))
+        self.until(lambda: "ownerReferences" in notes.call(f"{here}/notes/first")["metadata"])
+        note = notes.call(f"{here}/notes/first")
+        self.assertEqual(note["metadata"]["uid"], existing["metadata"]["uid"])
         owner = note["metadata"]["ownerReferences"][0]
         self.assertEqual((owner["uid"], owner["controller"]), (task["metadata"]["uid"], True))
         notes.call(f"{here}/notes/first", "DELETE")
         another = self.until(lambda: notes.call(f"{here}/notes/first"))
         self.assertNotEqual(another["metadata"]["uid"], note["metadata"]["uid"])
+        self.assertIn("acme.example/keeper", notes.call(f"{here}/tasks/first")["metadata"]["finalizers"])
+
+        def events(reason):
+            return notes.call(f"{self.writ.url}/api/v1/events?fieldSelector=reason={reason}")["items"]
+
+        self.until(lambda: events("Kept") and events("LeaderElection") and any(one["count"] > 1 for one in events("Seen")))
+        self.until(lambda: "acquire leader lease" in standby_log.read_text())
+        renewed = notes.call(lease)["spec"]["renewTime"]
+        self.until(lambda: notes.call(lease)["spec"]["renewTime"] != renewed)
+        self.assertNotIn("Starting workers", standby_log.read_text())
+        leader.terminate()
+        leader.wait()
         notes.call(f"{here}/tasks/first", "DELETE")
         self.until(lambda: not notes.call(f"{here}/tasks/first"))
         self.assertIsNone(notes.call(f"{here}/notes/first"))
-        self.until(lambda: "Server rejected event" in Path(log.name).read_text())
-        self.assertEqual(len(notes.call(f"{self.writ.url}/apis/coordination.k8s.io/v1/leases")["items"]), 1)
+        self.assertNotIn(notes.call(lease)["spec"]["holderIdentity"], (holder, ""))
+        self.assertNotIn("Server rejected event", leader_log.read_text() + standby_log.read_text())
 
 
 def main():
@@ -96,7 +118,6 @@ def main():
     with tempfile.TemporaryDirectory() as definitions:
         shutil.copy(notes.DEFINITIONS / "notes.yaml", definitions)
         shutil.copy(EXAMPLES / "types/notes.yaml", Path(definitions) / "example.yaml")
-        shutil.copy(EXAMPLES / "controller/leases.yaml", definitions)
         with WritServer(program, arguments=["--definitions", definitions]) as writ:
             Controllers.writ = writ
             return unittest.main(verbosity=2, exit=False).result.wasSuccessful()

@@ -17,7 +17,7 @@ from pathlib import Path
 import runtimes
 from with_writ import WritServer
 
-FLOW = Path(__file__).parents[1] / "acceptance" / "flow"
+FLOW = Path(__file__).parents[1] / "acceptance" / "settings" / "flow"
 PINS = Path(__file__).with_name("requirements.txt")
 INSTANCE = ()
 DOMAIN = ("--domain", "production")

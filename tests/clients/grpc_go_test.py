@@ -15,7 +15,7 @@ from with_writ import WritServer
 HERE = Path(__file__).parent
 SOURCE = HERE / "grpc_go"
 PROTO = HERE.parents[1] / "schema" / "proto"
-FLOW = HERE.parent / "acceptance" / "flow"
+FLOW = HERE.parent / "acceptance" / "settings" / "flow"
 
 
 def installed_client(protoc):

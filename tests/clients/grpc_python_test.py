@@ -13,7 +13,7 @@ import runtimes
 from with_writ import WritServer
 
 HERE = Path(__file__).resolve()
-FLOW = HERE.parents[1] / "acceptance" / "flow"
+FLOW = HERE.parents[1] / "acceptance" / "settings" / "flow"
 SECONDS = 30
 
 

@@ -16,7 +16,7 @@ from with_writ import WritServer
 
 GRPCURL = "github.com/fullstorydev/grpcurl/cmd/grpcurl@v1.9.3"
 SERVICE = "flyteidl2.settings.SettingsService"
-FLOW = Path(__file__).parents[1] / "acceptance" / "flow"
+FLOW = Path(__file__).parents[1] / "acceptance" / "settings" / "flow"
 
 
 def run(*command):

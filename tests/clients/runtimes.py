@@ -177,3 +177,12 @@ def installed_npm_packages():
                        "--loglevel=error", "--fetch-timeout=60000", "--fetch-retry-mintimeout=1000"], cwd=folder)
 
     return installed("npm", "".join(file.read_text() for file in files), install)
+
+
+def installed_conda_packages(name, *packages):
+    """Returns the folder with the programs of these conda-forge packages; skips without micromamba."""
+    def install(folder):
+        micromamba = need("micromamba", f"it installs {', '.join(packages)}")
+        run_installer([micromamba, "create", "-y", "-q", "-p", folder / "env", "-c", "conda-forge", *packages])
+
+    return installed(name, " ".join(packages), install) / "env" / "bin"

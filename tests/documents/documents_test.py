@@ -41,11 +41,13 @@ MASKS = [
 # Blocks of commands that this test does not run, by document and first word: the test that does, or why none can.
 NOT_RUN = {
     ("README.md", "./tools/run"): "installs packages and builds",
+    ("docs/guides/flyte.md", "kubectl"): "tests/flyte/chart_test.py",
+    ("docs/guides/flyte.md", "writ"): "tests/flyte/chart_test.py",
     ("docs/guides/kubectl.md", "cd"): "needs Go; controller_test.py builds and runs it",
-    ("docs/operations/alerts.md", "SELECT"): "tests/acceptance/outage_test.cc",
-    ("docs/operations/backup.md", "mkdir"): "tests/acceptance/backup_test.cc",
+    ("docs/operations/alerts.md", "SELECT"): "tests/acceptance/operations/outage_test.cc",
+    ("docs/operations/backup.md", "writ"): "tests/acceptance/operations/backup_test.cc",
     ("docs/operations/backup.md", "sudo"): "changes the services of the machine",
-    ("docs/operations/database.md", "psql"): "tests/acceptance/moving_test.cc",
+    ("docs/operations/database.md", "psql"): "tests/acceptance/operations/moving_test.cc",
     ("docs/operations/install.md", "cd"): "needs a Docker engine; packaging_test.py runs the image's steps in a chroot",
     ("docs/operations/install.md", "sudo"): "needs systemd; packaging_test.py creates the token and runs the unit's command",
     ("docs/operations/install.md", "tools/package"): "builds; packaging_test.py packs the existing build and installs it",
@@ -159,7 +161,7 @@ class Documents(unittest.TestCase):
     def test_options_in_the_documents_exist(self):
         """Also of commands within a sentence."""
         for document in documents():
-            for command, options in re.findall(r"(?<![\w/])writ (?!writ )((?:token )?[a-z][a-z-]+)\b([^`|;&\n]*)", document.read_text()):
+            for command, options in re.findall(r"(?<![\w/])writ (?!writ )((?:token |flyte |exception )?[a-z][a-z-]+)\b([^`|;&\n]*)", document.read_text()):
                 for option in re.findall(r" (--?[a-z][a-z-]*)", options):
                     self.assertRegex(self.help_of(command), rf"(?m)^ .*{option}\b", f"{document}: writ {command}{options}")
 
@@ -192,7 +194,7 @@ class Links(unittest.TestCase):
         self.assertEqual(links.broken(documents()), [])
 
     def test_every_document_is_reached_from_the_first(self):
-        fixtures = {ROOT / "tests/acceptance/customer_flow.md"}
+        fixtures = {ROOT / "tests/acceptance/settings/customer_flow.md"}
         self.assertEqual(links.unreached(ROOT / "README.md", sorted(set(documents()) - fixtures)), [])
 
 

@@ -75,7 +75,7 @@ class Session:
         scripts = {"writ": WRIT.format(port=self._instead[":8080"][1:], program=self._program)}
         postgres = dict(pair.split("=", 1) for pair in self._postgres.split())
         if postgres:
-            self._instead["@127.0.0.1/settings"] = f"@{postgres['host'].replace('/', '%2F')}:{postgres['port']}/settings"
+            self._instead["@127.0.0.1/"] = f"@{postgres['host'].replace('/', '%2F')}:{postgres['port']}/"
             names = {"host": "PGHOST", "port": "PGPORT", "user": "PGUSER", "dbname": "PGDATABASE"}
             scripts["sudo"] = SUDO.format(environment=" ".join(f"{names[key]}={value}" for key, value in postgres.items()))
         for name, text in scripts.items():

@@ -8,6 +8,8 @@ writ_test(events_tests
     log/clock_check_test.cc
     database/connection_pool_test.cc
     database/connection_test.cc
+    log/commit_queue_test.cc
+    database/conninfo_test.cc
     log/counter_kind.cc
     proof/envelope_test.cc
     log/event_chain_test.cc
@@ -61,11 +63,3 @@ target_include_directories(merkle_proofs PRIVATE ${PROJECT_SOURCE_DIR})
 target_link_libraries(merkle_proofs PRIVATE writ_events)
 writ_add_test(merkle_verifier
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/proof/merkle_verifier.py $<TARGET_FILE:merkle_proofs> LABELS full)
-
-writ_test(child_process_test SOURCES private_postgres/child_process_test.cc LIBRARIES writ_events)
-writ_test(private_postgres_test SOURCES private_postgres/server_test.cc LIBRARIES writ_events LABELS full)
-
-# Root's clusters are in another place than other users': if the tests run as root, both are tested.
-writ_add_test(private_postgres_test_as_ordinary_user
-  COMMAND ${PROJECT_SOURCE_DIR}/tests/support/as_ordinary_user
-          $<TARGET_FILE:private_postgres_test> --log_level=test_suite --catch_system_errors=no LABELS full)

@@ -58,6 +58,13 @@ func TestLinearizabilityOfTwoServices(t *testing.T) {
 	})
 }
 
+func TestLinearizabilityOfReadsFromTheTable(t *testing.T) {
+	rounds(t, "", func(t *testing.T, round int) {
+		database := newDatabase(t)
+		newHistory(t, round, newService(t, database, "--read-from", "table"), newService(t, database, "--read-from", "table")).tryFaults()
+	})
+}
+
 // While a service is upgraded, the released program works beside this one, on a database that either may have begun.
 func TestLinearizabilityBesideAnotherProgram(t *testing.T) {
 	other := os.Getenv("WRIT_OTHER_PROGRAM")

@@ -47,14 +47,15 @@ func (b *lockedBuffer) String() string {
 }
 
 // newService starts one behind a gate of its own.
-func newService(t *testing.T, database database) *service {
-	return newServiceOf(t, os.Getenv("WRIT_PROGRAM"), database)
+func newService(t *testing.T, database database, arguments ...string) *service {
+	return newServiceOf(t, os.Getenv("WRIT_PROGRAM"), database, arguments...)
 }
 
-func newServiceOf(t *testing.T, program string, database database) *service {
+func newServiceOf(t *testing.T, program string, database database, arguments ...string) *service {
 	gate := newGate(t)
 	s := &service{t: t, program: program, database: database, gate: gate, arguments: append(definitions(t, program), "--data-dir", t.TempDir(),
 		"--migrate-url", string(database), "--database-url", string(database.with("user=writ_app port=5432 host="+gate.directory)))}
+	s.arguments = append(s.arguments, arguments...)
 	s.start()
 	t.Cleanup(s.stop)
 	return s

@@ -3,7 +3,7 @@
 
 #include "schema/json/protojson.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/codec.h"
 #include "service/rpc/error_answer.h"
 #include "tests/fuzz/json_oracle.h"

@@ -1,6 +1,6 @@
-#include "schema/resources/declaration.h"
-#include "schema/resources/definition_change.h"
-#include "schema/resources/definition_file.h"
+#include "schema/resources/definition/declaration.h"
+#include "schema/resources/definition/definition_change.h"
+#include "schema/resources/definition/definition_file.h"
 #include "tests/fuzz/property.h"
 #include "tests/fuzz/targets.h"
 

@@ -1,4 +1,4 @@
-#include "schema/resources/yaml_file.h"
+#include "schema/resources/definition/yaml_file.h"
 #include "schema/text/utf8.h"
 #include "tests/fuzz/property.h"
 #include "tests/fuzz/targets.h"

@@ -3,7 +3,7 @@
 #include <string>
 #include <variant>
 
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "tests/fuzz/property.h"
 #include "tests/fuzz/settings_router.h"
 #include "tests/fuzz/targets.h"

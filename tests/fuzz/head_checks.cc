@@ -3,7 +3,7 @@
 #include <algorithm>
 #include <string>
 
-#include "service/http/percent.h"
+#include "service/http/message/percent.h"
 #include "tests/fuzz/property.h"
 
 namespace writ::fuzz {

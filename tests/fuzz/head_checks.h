@@ -1,6 +1,6 @@
 #pragma once
 
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 
 namespace writ::fuzz {
 

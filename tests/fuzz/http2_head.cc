@@ -1,6 +1,6 @@
 #include <algorithm>
 
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 #include "tests/fuzz/head_checks.h"
 #include "tests/fuzz/property.h"
 #include "tests/fuzz/targets.h"

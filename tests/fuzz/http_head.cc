@@ -1,4 +1,4 @@
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 
 #include <algorithm>
 

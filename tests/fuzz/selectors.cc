@@ -1,5 +1,5 @@
-#include "schema/resources/json_path.h"
-#include "schema/resources/selector.h"
+#include "schema/resources/query/json_path.h"
+#include "schema/resources/query/selector.h"
 #include "schema/text/utf8.h"
 #include "tests/fuzz/property.h"
 #include "tests/fuzz/targets.h"

@@ -26,7 +26,11 @@ std::string serialized(const google::protobuf::Message& message) {
 }
 
 st::Settings pruned(st::Settings settings) {
+  st::Settings known = settings;
+  known.DiscardUnknownFields();
+  const std::string claimed = is_pruned(LeafList(known)) ? serialized(known) : "";
   prune(&settings);
+  require(claimed.empty() || claimed == serialized(settings), "is_pruned agrees with prune");
   return settings;
 }
 

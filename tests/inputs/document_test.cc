@@ -3,7 +3,7 @@
 #include <boost/test/unit_test.hpp>
 #include <random>
 
-#include "schema/resources/yaml_file.h"
+#include "schema/resources/definition/yaml_file.h"
 #include "schema/text/utf8.h"
 #include "tools/client/yaml_text.h"
 

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <sstream>
 
-#include "tests/acceptance/log_checks.h"
+#include "tests/acceptance/support/log_checks.h"
 #include "tests/lifecycle/store.h"
 
 namespace writ::test {

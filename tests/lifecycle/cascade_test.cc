@@ -210,12 +210,21 @@ BOOST_AUTO_TEST_CASE(says_why_it_is_blocked) {
 
 BOOST_AUTO_TEST_CASE(of_heavily_indexed_objects_takes_smaller_steps) {
   create({{"top"}});
+  for (const char* name : {"x", "y", "z"}) create({{name, {"top"}, spec_with_entries(8100)}});
+  BOOST_TEST(remove("top").status == 200);
+  BOOST_TEST(await_count(0) == 0);
+  BOOST_TEST(sql("SELECT count(DISTINCT envelope::jsonb ->> 'command') FROM events"
+                 " WHERE envelope::jsonb -> 'detail' ? 'deleted_with'") == "3");
+}
+
+BOOST_AUTO_TEST_CASE(that_only_marks_them_takes_one) {
+  create({{"top"}});
   for (const char* name : {"x", "y"}) create({{name, {"top"}, spec_with_entries(8100), kCleanup}});
   BOOST_TEST(remove("top").status == 200);
   BOOST_TEST(await_count(2) == 2);
   BOOST_TEST(names() == "x* y*");
   BOOST_TEST(sql("SELECT count(DISTINCT envelope::jsonb ->> 'command') FROM events"
-                 " WHERE envelope::jsonb -> 'detail' ? 'deleted_with'") == "2");
+                 " WHERE envelope::jsonb -> 'detail' ? 'deleted_with'") == "1");
 }
 
 BOOST_AUTO_TEST_CASE(of_a_retired_type_ends_only_if_requested_since) {

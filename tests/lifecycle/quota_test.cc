@@ -1,6 +1,6 @@
 #include <boost/test/unit_test.hpp>
 
-#include "tests/acceptance/in_parallel.h"
+#include "tests/acceptance/support/in_parallel.h"
 #include "tests/lifecycle/store.h"
 
 namespace writ::test {

@@ -3,7 +3,7 @@
 #include <boost/test/unit_test.hpp>
 #include <fstream>
 
-#include "tests/acceptance/log_checks.h"
+#include "tests/acceptance/support/log_checks.h"
 #include "tests/support/wait.h"
 
 namespace writ::test {

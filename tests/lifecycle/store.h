@@ -4,8 +4,8 @@
 #include <string>
 #include <vector>
 
-#include "tests/acceptance/resources.h"
-#include "tests/acceptance/tokens.h"
+#include "tests/acceptance/support/resources.h"
+#include "tests/acceptance/support/tokens.h"
 
 namespace writ::test {
 

@@ -87,7 +87,7 @@ BOOST_AUTO_TEST_CASE(a_schema_change_rebuilds_expression_indexes) {
   start(kTimeAt, kIndexAt, {"--apply-definitions"});
   BOOST_TEST(names(kAtNoon) == "a");
   run({"verify"});
-  start(kStringAt, kIndexAt, {"--apply-definitions"});
+  start(kStringAt, kIndexAt, {"--apply-definitions", "--revert-definitions"});
   BOOST_TEST(names(kAtNoon) == "");
 }
 

@@ -1,7 +1,7 @@
 #include <boost/test/unit_test.hpp>
 
-#include "tests/acceptance/tokens.h"
-#include "tests/acceptance/watching.h"
+#include "tests/acceptance/support/tokens.h"
+#include "tests/acceptance/support/watching.h"
 #include "tests/limits/items.h"
 
 namespace writ::test {

@@ -3,10 +3,10 @@
 #include <boost/test/unit_test.hpp>
 #include <fstream>
 
-#include "events/log/sequencer.h"
-#include "service/resources/kind.h"
+#include "events/log/write/sequencer.h"
+#include "service/resources/write/kind.h"
 #include "service/settings/write_decision.h"
-#include "tests/acceptance/log_checks.h"
+#include "tests/acceptance/support/log_checks.h"
 
 namespace writ::test {
 namespace {

@@ -4,7 +4,7 @@
 #include <string>
 #include <vector>
 
-#include "tests/acceptance/resources.h"
+#include "tests/acceptance/support/resources.h"
 
 namespace writ::test {
 

@@ -1,7 +1,7 @@
 #include <boost/test/unit_test.hpp>
 
 #include "schema/json/parsed_size.h"
-#include "tests/acceptance/in_parallel.h"
+#include "tests/acceptance/support/in_parallel.h"
 #include "tests/limits/items.h"
 
 namespace writ::test {

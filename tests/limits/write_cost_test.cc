@@ -47,6 +47,12 @@ BOOST_AUTO_TEST_CASE(a_stored_object_past_the_limit_can_do_everything_but_grow) 
       kTooManyEntries);
   BOOST_TEST(patch("a", R"({"metadata":{"labels":{"a":"b"}}})").status == 200);
   BOOST_TEST(patch("a", R"([{"op":"replace","path":"/spec/tags/7","value":"new"}])").status == 200);
+  BOOST_TEST(names("index=tag&value=t7") == "");
+  BOOST_TEST(names("index=tag&value=new") == "a");
+  BOOST_TEST(error_text(patch("a", R"({"spec":)" + tags(10'001, "other") + "}")) ==
+             kTooManyEntries);
+  BOOST_TEST(sql(kCountEntries) == "30001");
+  run({"verify"});
   run({"rebuild", "resource_index"});
   run({"verify"});
   BOOST_TEST(names("index=tag&value=t0") == "a b");

@@ -1,5 +1,6 @@
 writ_test(projections_tests
   SOURCES
+    append_sql_test.cc
     settings/append_plan_test.cc
     replay/changed_paths_check_test.cc
     changes/changed_paths_test.cc

@@ -34,6 +34,7 @@ writ_test(schema_tests
     settings/prune_test.cc
     formats/quantity_test.cc
     text/quote_test.cc
+    text/rfc3339_test.cc
     settings/scope_test.cc
     settings/settings_tree.cc
     settings/validate_test.cc

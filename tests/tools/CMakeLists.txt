@@ -14,3 +14,11 @@ writ_test(client_test
     client/middle_man.cc client/tls_test.cc ${PROJECT_SOURCE_DIR}/tests/service/http/test_certificate.cc operate/check_test.cc operate/export_reading_test.cc operate/operate_test.cc operate/token_test.cc
   LIBRARIES acceptance_support writ_connect PkgConfig::HTTPLIB
   LABELS acceptance)
+
+writ_test(child_process_test SOURCES postgres/child_process_test.cc LIBRARIES writ_postgres)
+writ_test(private_postgres_test SOURCES postgres/server_test.cc LIBRARIES writ_postgres LABELS full)
+
+# Root's clusters are in another place than other users': if the tests run as root, both are tested.
+writ_add_test(private_postgres_test_as_ordinary_user
+  COMMAND ${PROJECT_SOURCE_DIR}/tests/support/as_ordinary_user
+          $<TARGET_FILE:private_postgres_test> --log_level=test_suite --catch_system_errors=no LABELS full)

@@ -4,11 +4,11 @@
 
 #include <cstdlib>
 
-#include "events/log/sequencer.h"
-#include "service/settings/requests.h"
-#include "tests/acceptance/log_checks.h"
-#include "tests/acceptance/resources.h"
-#include "tools/client/kinds.h"
+#include "events/log/write/sequencer.h"
+#include "service/app/kinds.h"
+#include "service/settings/submit.h"
+#include "tests/acceptance/support/log_checks.h"
+#include "tests/acceptance/support/resources.h"
 
 namespace writ::test {
 namespace {

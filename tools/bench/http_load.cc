@@ -28,6 +28,7 @@
 #include <random>
 #include <stdexcept>
 #include <string>
+#include <utility>
 #include <vector>
 
 #include "flyteidl2/settings/settings_service.pb.h"
@@ -52,9 +53,12 @@ struct Options {
   std::string body;
   std::string type = "application/json";
   int idle = 0;
+  int skip = 0;
+  bool overload = false;
   std::string tag = "w";
   int each = 1;
   std::string settings;
+  std::vector<std::string> tokens;
   std::string collection = "/apis/bench.example/v1/namespaces/v1:bench/notes";
 };
 
@@ -69,6 +73,7 @@ struct Connection {
 struct Counts {
   std::uint64_t answered = 0;
   std::uint64_t failed = 0;
+  std::uint64_t rejected = 0, dropped = 0;  ///< With Retry-After; closed without a response.
   std::string first_failure;
   std::vector<float> latencies_us;
 };
@@ -192,7 +197,11 @@ std::string write_request(const Options& options, const Connection& connection) 
 /// last.
 std::string seed_request(const Options& options, int i) {
   pb::CreateSettingsRequest request;
-  fill(request.mutable_settings(), static_cast<std::uint64_t>(i));
+  if (options.settings.empty())
+    fill(request.mutable_settings(), static_cast<std::uint64_t>(i));
+  else if (writ::read_json(options.settings, request.mutable_settings(), writ::JsonMode::kStored)
+               .error)
+    throw std::runtime_error("--settings is not a Settings message");
   const int project = i - 1 - options.domains;
   if (project >= options.records) return "";
   if (i == 0)
@@ -293,15 +302,24 @@ bool take_answer(Connection& connection, std::string& answer) {
 }
 
 Counts run(std::vector<Connection>& connections, double seconds,
-           const std::function<std::string(Connection&)>& next) {
+           const std::function<std::string(Connection&)>& next, const Options* overload = nullptr) {
   const int epoll = epoll_create1(EPOLL_CLOEXEC);
-  for (std::size_t i = 0; i < connections.size(); ++i) {
+  const auto send_request = [&](Connection& connection, const std::string& request) {
+    try {
+      send_all(connection, request);
+    } catch (const std::runtime_error&) {
+      if (overload == nullptr) throw;  // otherwise the next read tells
+    }
+  };
+  const auto start = [&](Connection& connection) {
+    if (connection.fd < 0) connection.fd = connect_to(*overload);
     epoll_event event{};
     event.events = EPOLLIN;
-    event.data.u64 = i;
-    epoll_ctl(epoll, EPOLL_CTL_ADD, connections[i].fd, &event);
-    send_all(connections[i], next(connections[i]));
-  }
+    event.data.u64 = connection.number;
+    epoll_ctl(epoll, EPOLL_CTL_ADD, connection.fd, &event);
+    send_request(connection, next(connection));
+  };
+  for (Connection& connection : connections) start(connection);
   Counts counts;
   std::size_t open = connections.size();
   const auto until = Clock::now() + std::chrono::duration<double>(seconds);
@@ -316,9 +334,25 @@ Counts run(std::vector<Connection>& connections, double seconds,
     for (int i = 0; i < ready; ++i) {
       Connection& connection = connections[events[static_cast<std::size_t>(i)].data.u64];
       const ssize_t got = recv(connection.fd, buffer.data(), buffer.size(), 0);
-      if (got <= 0) throw std::runtime_error("the server closed a connection");
-      connection.in.append(buffer.data(), static_cast<std::size_t>(got));
-      if (!take_answer(connection, answer)) continue;
+      if (got <= 0 && overload == nullptr)
+        throw std::runtime_error("the server closed a connection");
+      if (got > 0) {
+        connection.in.append(buffer.data(), static_cast<std::size_t>(got));
+        if (!take_answer(connection, answer)) continue;
+      }
+      const bool rejected =
+          overload != nullptr && answer.find("\r\nRetry-After") != std::string::npos;
+      if (got <= 0 || rejected ||
+          (overload != nullptr && answer.find("\r\nConnection: close") != std::string::npos)) {
+        ++(got <= 0 ? counts.dropped : rejected ? counts.rejected : counts.answered);
+        close(std::exchange(connection.fd, -1));
+        connection.in.clear();
+        if (now < until)
+          start(connection);
+        else
+          --open;
+        continue;
+      }
       ++counts.answered;
       counts.latencies_us.push_back(
           std::chrono::duration<float, std::micro>(now - connection.sent).count());
@@ -331,7 +365,7 @@ Counts run(std::vector<Connection>& connections, double seconds,
       if (request.empty())
         --open;
       else
-        send_all(connection, request);
+        send_request(connection, request);
     }
   }
   close(epoll);
@@ -374,7 +408,7 @@ int measure(const Options& options) {
     gets = options.kind == "get" ? get_requests(options) : apply_requests(options);
     next = [&](Connection&) { return gets[random() % gets.size()]; };
   } else if (options.kind == "seed") {
-    next = [&, i = 0](Connection&) mutable { return seed_request(options, i++); };
+    next = [&, i = options.skip](Connection&) mutable { return seed_request(options, i++); };
   } else if (options.kind == "update") {
     next = [&](Connection& connection) { return write_request(options, connection); };
     run(connections, 0, next);  // one create each
@@ -392,21 +426,31 @@ int measure(const Options& options) {
             : post(options, options.path, options.type, options.body);
     next = [request](Connection&) { return request; };
   }
+  if (!options.tokens.empty())
+    next = [&, plain = next](Connection& connection) {
+      std::string request = plain(connection);
+      if (request.empty()) return request;
+      request.insert(request.find("\r\n"), "\r\nAuthorization: Bearer " +
+                                               options.tokens[random() % options.tokens.size()]);
+      return request;
+    };
   const double cpu_before = cpu_seconds();
   const auto begun = Clock::now();
-  Counts counts = run(connections, options.seconds, next);
+  Counts counts = run(connections, options.seconds, next, options.overload ? &options : nullptr);
   const double took = std::chrono::duration<double>(Clock::now() - begun).count();
   for (const Connection& connection : connections) close(connection.fd);
   for (const int fd : idle) close(fd);
   std::printf(
       "{\"requests\": %llu, \"failed\": %llu, \"seconds\": %.3f, \"per_second\": %.0f, \"p50_us\": "
       "%.0f, "
-      "\"p99_us\": %.0f, \"client_cpu_us\": %.1f}\n",
+      "\"p99_us\": %.0f, \"client_cpu_us\": %.1f, \"rejected\": %llu, \"dropped\": %llu}\n",
       static_cast<unsigned long long>(counts.answered),
       static_cast<unsigned long long>(counts.failed), took,
       static_cast<double>(counts.answered) / took, percentile(counts.latencies_us, 0.5),
       percentile(counts.latencies_us, 0.99),
-      (cpu_seconds() - cpu_before) * 1e6 / static_cast<double>(counts.answered));
+      (cpu_seconds() - cpu_before) * 1e6 / static_cast<double>(counts.answered),
+      static_cast<unsigned long long>(counts.rejected),
+      static_cast<unsigned long long>(counts.dropped));
   if (counts.failed > 0) std::fprintf(stderr, "first failure:\n%s\n", counts.first_failure.c_str());
   return counts.failed > 0 ? 1 : 0;
 }
@@ -424,10 +468,13 @@ int main(int argc, char** argv) {
   app.add_option("--codec", options.codec, "json or proto");
   app.add_option("--records", options.records,
                  "projects that the seed made, or objects in a commit");
+  app.add_option("--skip", options.skip, "scopes that exist before the seed");
   app.add_option("--domains", options.domains);
+  app.add_option("--tokens", options.tokens, "bearer tokens; each request sends one at random");
   app.add_option("--path", options.path);
   app.add_option("--body", options.body, "of kind path: POST this");
   app.add_option("--type", options.type, "content type of --body");
+  app.add_option("--overload", options.overload, "reconnect at once when rejected or closed");
   app.add_option("--idle", options.idle, "silent connections beside the others");
   app.add_option("--tag", options.tag, "prefix of the records that update writes; new each run");
   app.add_option("--collection", options.collection, "path where create puts its objects");

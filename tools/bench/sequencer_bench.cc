@@ -11,10 +11,10 @@
 
 #include "events/database/connection.h"
 #include "events/database/migrator.h"
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "events/random.h"
+#include "service/app/kinds.h"
 #include "service/settings/write_decision.h"
-#include "tools/client/kinds.h"
 
 namespace {
 
@@ -38,8 +38,10 @@ writ::Command command(const std::string& project, std::int64_t version) {
   using Kind = writ::SettingsCommand::Kind;
   writ::Command one;
   one.kind = writ::kSettingsKind;
-  one.body = writ::SettingsCommand{
-      version == 0 ? Kind::kCreate : Kind::kUpdate, {"bench", project}, kPayload, {version}};
+  writ::ChangeSet set;
+  set.records.push_back(
+      {version == 0 ? Kind::kCreate : Kind::kUpdate, {"bench", project}, kPayload, {version}});
+  one.body = std::move(set);
   one.bytes = sizeof kPayload;
   one.actor = "bench";
   one.request_id = "bench-1";

@@ -8,14 +8,17 @@
 #include <iostream>
 #include <random>
 #include <string_view>
+#include <utility>
 
 #include "google/rpc/error_details.pb.h"
 #include "schema/json/protojson.h"
+#include "schema/settings/scope.h"
 #include "schema/text/base64.h"
 #include "schema/text/quote.h"
 #include "schema/text/utf8.h"
 #include "service/rpc/frame.h"
 #include "tools/terminal/printable.h"
+#include "writ/guard/v1/guard.pb.h"
 
 namespace writ::client {
 namespace {
@@ -143,6 +146,11 @@ void read_detail(const pb::Struct& detail, Refusal* refusal) {
   if (settings::v1::VersionConflict conflict;
       type->string_value() == conflict.GetTypeName() && conflict.ParseFromString(*bytes))
     refusal->conflict = conflict;
+  if (guard::v1::RefusedChange change;
+      type->string_value() == change.GetTypeName() && change.ParseFromString(*bytes)) {
+    refusal->scope = scope_key(change.key()).storage_key();
+    refusal->path = change.path();
+  }
 }
 
 std::optional<Refusal> read_error(const pb::Struct& error) {
@@ -295,6 +303,8 @@ struct Api::Connection {
     for (std::size_t i = 0; i < response.get_header_value_count("Warning"); ++i) {
       std::string text = response.get_header_value("Warning", i);
       if (text.starts_with("299 - ")) text.erase(0, 6);
+      thread_local std::string last;  // a command makes several calls
+      if (std::exchange(last, text) == text) continue;
       std::cerr << "writ: warning of the server: " << printable(text) << std::endl;
     }
   }
@@ -343,7 +353,7 @@ void Api::call(const pb::Message& request, pb::Message* response) {
     connection_->refuse(changes, result, result.body);
   if (!response->ParseFromString(result.body))
     throw Unreachable("the server at " + url_ + " sent a message that cannot be read");
-  Connection::show_warnings(result);
+  if (show_warnings_) Connection::show_warnings(result);
 }
 
 Api::Answer Api::send_json(const std::string& method, const std::string& path,
@@ -355,8 +365,42 @@ Api::Answer Api::send_json(const std::string& method, const std::string& path,
   if (!body.empty()) http.set_header("Content-Type", "application/json");
   http.body = body;
   httplib::Response result = connection_->send(http, method != "GET");
-  Connection::show_warnings(result);
+  if (show_warnings_) Connection::show_warnings(result);
   return {result.status, std::move(result.body)};
+}
+
+Api::Answer Api::get_lines(const std::string& path,
+                           const std::function<bool(const std::string&)>& take) {
+  constexpr std::chrono::seconds kTwoBookmarks{130};
+  constexpr std::size_t kMaxLineBytes = 64 << 20;
+  Answer answer{0, ""};
+  bool wanted = true;
+  std::exception_ptr failure;  // httplib is not exception-safe
+  const auto on_head = [&](const httplib::Response& head) {
+    answer.status = head.status;
+    return true;
+  };
+  const auto on_data = [&](const char* data, std::size_t size) {
+    try {
+      for (std::size_t i = 0; i < size && wanted; ++i) {
+        if (data[i] != '\n' || answer.status != kOk)
+          answer.body += data[i];
+        else if (!answer.body.empty())
+          wanted = take(std::exchange(answer.body, ""));
+      }
+    } catch (...) {
+      failure = std::current_exception();
+    }
+    return wanted && !failure && answer.body.size() <= kMaxLineBytes;
+  };
+  httplib::Client& http = connection_->client;
+  http.set_read_timeout(kTwoBookmarks);
+  const httplib::Result result =
+      http.Get(connection_->prefix + path, connection_->headers, on_head, on_data);
+  http.set_read_timeout(kAnswerTime);
+  if (failure) std::rethrow_exception(failure);
+  if (wanted && !result) connection_->fail(false, result.error());
+  return answer;
 }
 
 void Api::stream(const pb::Message& request, pb::Message* response,

@@ -27,6 +27,8 @@ struct Refusal {
   std::vector<std::string> violations;  ///< All that is wrong, the message among it.
   std::optional<settings::v1::VersionConflict> conflict;  ///< The change that won.
   bool lacks_reason = false;                              ///< There is none, or no good one.
+  /// The storage key and the setting that a change set was refused for, if it names them.
+  std::string scope = {}, path = {};
 };
 
 /// The server refused. The text is the refusal's message.
@@ -82,6 +84,8 @@ class Api {
 
   /// Sent as `Writ-Reason` with each further call. Throws UsageError when it cannot be sent.
   void set_reason(const std::string& reason);
+  /// For a command that reports the same things in its own words.
+  void hide_warnings() { show_warnings_ = false; }
 
   /// Returns one answer. If the connection is lost, the call is sent again a few times, under the
   /// same Idempotency-Key, so a write never happens twice. Throws Refused, Unreachable.
@@ -107,6 +111,9 @@ class Api {
   };
   /// The same for a part of the API that is not a protobuf service: sends JSON, "" for nothing.
   Answer send_json(const std::string& method, const std::string& path, const std::string& body);
+  /// Passes each line of a streamed GET to `take`, until that returns false. The result has a body
+  /// only if its status is not 200. Throws what `take` throws, ConnectionLost and Unreachable.
+  Answer get_lines(const std::string& path, const std::function<bool(const std::string&)>& take);
 
   /// Ends a waiting call as if its connection were lost. Safe from any thread.
   void stop();
@@ -122,6 +129,7 @@ class Api {
 
   std::string url_;
   Answers answers_;
+  bool show_warnings_ = true;
   std::unique_ptr<Connection> connection_;  // null where a function answers
 };
 

@@ -1,6 +1,7 @@
 #include "tools/client/change_filter.h"
 
 #include <CLI/CLI.hpp>
+#include <map>
 
 #include "schema/settings/leaf_diff.h"
 #include "schema/text/quote.h"
@@ -30,6 +31,7 @@ void add_filter_options(CLI::App& command, FilterOptions& options) {
           "this part of a resource, e.g. /spec/limit")
       ->type_name("PATH");
   command.add_option("--actor", options.actor, "Only changes by this actor")->type_name("NAME");
+  command.add_flag("--emergency", options.only_emergency, "Only changes that bypassed approval");
 }
 
 std::string history_path(const std::string& path) {
@@ -56,6 +58,7 @@ audit::v1::ChangeFilter change_filter(const FilterOptions& options) {
     throw UsageError("--below needs --domain or --resource");
   if (of_resource || options.instance || !options.domain.empty()) options.name_in(&filter);
   filter.set_below(options.below);
+  filter.set_emergency(options.only_emergency);
   filter.set_actor(options.actor);
   filter.set_path(of_resource ? options.path : history_path(options.path));
   return filter;
@@ -83,15 +86,24 @@ void ChangeTable::add(const audit::v1::Change& change) {
                     Colour::kDim});
   if (what.empty() && !change.has_key()) what.push_back(printable(change.type()));
   if (what.empty()) what.push_back({"(changed nothing)", Colour::kDim});
-  for (const auto& [name, value] : change.detail())
-    what.push_back({printable(name) + ": " + printable(value), Colour::kDim});
+  const bool may_pass_for_token =
+      !change.detail().contains("credential") && change.actor().find('@') == std::string::npos;
+  for (const auto& [name, value] :
+       std::map<std::string, std::string>(change.detail().begin(), change.detail().end()))
+    if (name != "principal" || may_pass_for_token)
+      what.push_back({printable(name) + ": " + printable(value), Colour::kDim});
   if (!change.reason().empty()) what.push_back({quote(change.reason()), Colour::kBold});
-  const std::string about = change.has_key()             ? scope_name(change.key())
-                            : !change.resource().empty() ? printable(change.resource())
-                                                         : "(the log)";
-  std::vector<Table::Cell> row = {std::to_string(change.position()), time_text(change.time()),
-                                  printable(change.actor()),         about,
-                                  std::to_string(change.version()),  what.front()};
+  const std::string about =
+      change.has_key()             ? scope_name(change.key())
+      : !change.resource().empty() ? printable(change.resource())
+      : change.type().starts_with("role.") || change.type().starts_with("token.") ? "(access)"
+                                                                                  : "(the log)";
+  std::vector<Table::Cell> row = {std::to_string(change.position()),
+                                  time_text(change.time()),
+                                  printable(change.actor()),
+                                  about,
+                                  change.version() == 0 ? "-" : std::to_string(change.version()),
+                                  what.front()};
   for (std::size_t i = 0; i < what.size(); ++i) {
     if (i > 0) row = {"", "", "", "", "", what[i]};
     rows_->table.add(row);

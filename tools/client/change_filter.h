@@ -10,7 +10,7 @@ namespace writ::client {
 /// Selects the changes that `log` and `watch` show.
 struct FilterOptions : ClientOptions {
   bool instance = false;  ///< Only of the instance itself; without a domain it is everything.
-  bool below = false;
+  bool below = false, only_emergency = false;
   std::string path, actor;
 };
 

@@ -3,6 +3,7 @@
 #include <iostream>
 
 #include "schema/settings/leaf_diff.h"
+#include "tools/client/change_set.h"
 #include "tools/client/in_effect.h"
 #include "tools/client/preview.h"
 #include "tools/client/print.h"
@@ -66,6 +67,10 @@ void apply(const Edit& edit, fs::Settings* settings) {
 
 }  // namespace
 
+void apply_edits(const std::vector<Edit>& edits, fs::Settings* settings) {
+  for (const Edit& edit : edits) apply(edit, settings);
+}
+
 std::string said_of(const Place& place, const fs::Settings& settings) {
   const Setting& setting = *place.setting;
   std::string said = std::to_string(setting.state_in(settings));
@@ -106,7 +111,7 @@ int write_edits(const ClientOptions& options, const std::vector<Edit>& edits, bo
   for (int attempt = 1;; ++attempt) {
     const fs::SettingsRecord& own = levels.back();
     fs::Settings changed = own.settings();
-    for (const Edit& edit : edits) apply(edit, &changed);
+    apply_edits(edits, &changed);
     const auto difference = diff_settings(own.settings(), changed);
     if (difference.empty()) {
       std::cerr << "writ: nothing to change at " << options.scope() << "\n";
@@ -115,6 +120,8 @@ int write_edits(const ClientOptions& options, const std::vector<Edit>& edits, bo
     if (own.version() == 0) tell_of_similar_scope(*api, key);
     try {
       if (dry_run) return show_preview(*api, options, changed, own.version());
+      if (options.propose || options.emergency)
+        return submit_record(*api, options, changed, own.version());
       const fs::SettingsRecord written = write_record(*api, key, changed, own.version());
       if (options.output != Output::kTable) {
         print_message(written, options.output);
@@ -122,7 +129,7 @@ int write_edits(const ClientOptions& options, const std::vector<Edit>& edits, bo
         print_changes(difference);
         std::cout << options.scope() << ": version " << written.version() << "\n";
       }
-      tell_what_is_in_effect(levels, written.settings(), options.output);
+      tell_what_is_in_effect(*api, levels, written.settings(), options.output);
       return kSuccess;
     } catch (const Refused& e) {
       if (!e.is_conflict()) throw;

@@ -28,6 +28,8 @@ struct Edit {
 /// is a map at all.
 std::string said_of(const Place& place, const flyteidl2::settings::Settings& settings);
 
+void apply_edits(const std::vector<Edit>& edits, flyteidl2::settings::Settings* settings);
+
 /// Changes the scope that the options name, and prints the changes. Tries again after a conflict,
 /// unless others changed the same settings. Returns the exit code.
 int write_edits(const ClientOptions& options, const std::vector<Edit>& edits, bool dry_run);

@@ -5,9 +5,9 @@
 #include "events/errors.h"
 #include "projections/replay/export_check.h"
 #include "schema/text/encoding.h"
+#include "service/app/kinds.h"
 #include "service/audit/exported_log.h"
 #include "service/rpc/error.h"
-#include "tools/client/kinds.h"
 
 namespace writ::client {
 namespace {

@@ -3,9 +3,12 @@
 #include <algorithm>
 #include <iostream>
 #include <map>
+#include <set>
 
-#include "schema/settings/merge.h"
+#include "schema/settings/resolve.h"
 #include "schema/settings/setting.h"
+#include "tools/client/print.h"
+#include "tools/client/record.h"
 #include "tools/client/scope_name.h"
 #include "tools/client/setting_value.h"
 #include "tools/terminal/printable.h"
@@ -16,28 +19,30 @@ namespace {
 
 namespace fs = flyteidl2::settings;
 using Levels = std::vector<fs::SettingsRecord>;
-using Entries = std::vector<LeafEntry>;
+using Entries = EffectiveValues;
+
+/// What a chain of records resolves to without guards.
+EffectiveValues unguarded(const Levels& levels) {
+  std::vector<ChainLevel> chain;
+  for (const fs::SettingsRecord& level : levels) chain.push_back({&level.settings()});
+  return effective_values(chain, resolve(chain, {}));
+}
 
 /// The paths with a value; for a map its entries.
-Entries values_of(const fs::Settings& settings) {
-  Entries entries = leaf_entries(settings);
-  std::erase_if(entries, [](const LeafEntry& entry) {
-    const bool is_map = entry.path == entry.leaf && find_setting(entry.leaf)->shape.is_string_map();
-    return is_map || entry.value.state() != fs::SETTING_STATE_VALUE;
-  });
+Entries values_of(Entries entries) {
+  std::erase_if(entries, [](const auto& entry) { return !entry.value().has_value(); });
   return entries;
 }
 
 /// `8 from production`, or with paths `labels["team"]: ml from instance and 2 more`.
-std::string list_of(const Entries& entries, const Levels& levels, bool with_paths) {
+std::string list_of(const Entries& entries, const fs::SettingsKey& key, bool with_paths) {
   constexpr std::size_t kMostListed = 5;
   std::string list;
   for (std::size_t i = 0; i < std::min(entries.size(), kMostListed); ++i) {
-    const fs::SettingsRecord* origin = origin_of(levels, entries[i]);
     if (i > 0) list += ", ";
-    if (with_paths) list += printable(entries[i].path) + ": ";
-    list += shown(entries[i].value);
-    if (origin != nullptr) list += " from " + scope_name(origin->key());
+    if (with_paths) list += printable(entries[i].path()) + ": ";
+    list += shown(entries[i].value());
+    list += " from " + scope_name(key, entries[i].scope_level());
   }
   if (entries.size() > kMostListed)
     list += " and " + std::to_string(entries.size() - kMostListed) + " more";
@@ -54,22 +59,46 @@ bool is_ceiling(const Setting& setting) {
 
 }  // namespace
 
-fs::Settings effective_of(const Levels& levels) {
-  std::vector<Level> chain;
-  for (std::size_t i = 0; i < levels.size(); ++i)
-    chain.push_back({static_cast<Scope>(i), &levels[i].settings()});
-  return merge(chain);
+EffectiveValues read_effective(Api& api, const fs::SettingsKey& key, const audit::v1::Point& at) {
+  guard::v1::ResolveRequest request;
+  guard::v1::ResolveQuery& query = *request.add_queries();
+  *query.mutable_key() = key;
+  *query.mutable_at() = at;
+  try {
+    const auto response = api.call<guard::v1::ResolveResponse>(request);
+    if (response.scopes().empty()) throw Unreachable(api.url() + " answered without a scope");
+    const guard::v1::ResolvedScope& scope = response.scopes(0);
+    if (!scope.erased().empty()) throw Refused({"failed_precondition", scope.erased(), {}, {}});
+    return {scope.values().begin(), scope.values().end()};
+  } catch (const Refused& e) {
+    if (e.refusal().code != "unimplemented") throw;
+  }
+  // A server without that method has no guards either.
+  if (at.at_case() == audit::v1::Point::AT_NOT_SET) return unguarded(read_levels(api, key));
+  audit::v1::GetSettingsAtRequest past;
+  *past.mutable_key() = key;
+  *past.mutable_at() = at;
+  const auto then = api.call<audit::v1::GetSettingsAtResponse>(past);
+  return unguarded({then.levels().begin(), then.levels().end()});
 }
 
-const fs::SettingsRecord* origin_of(const Levels& levels, const LeafEntry& entry) {
-  const fs::SettingsRecord* origin = nullptr;
-  for (const fs::SettingsRecord& level : levels)
-    for (const LeafEntry& own : leaf_entries(level.settings()))
-      if (own.path == entry.path) origin = &level;
-  return origin;
+std::string guard_note(const fs::SettingsKey& key, const guard::v1::Constraint& constraint) {
+  const auto brief = [](const auto& value) { return shortened(shown(value), kMostColumnsOfValue); };
+  const std::string by = scope_name(key, constraint.locked_at());
+  std::string note;
+  if (constraint.capped())
+    note = "capped by " + by +
+           (constraint.has_requested() ? " (asks for " + brief(constraint.requested()) + ")" : "");
+  else if (!constraint.lock().empty())
+    note = "locked by " + by +
+           (constraint.limit().has_value() ? " at " + brief(constraint.limit()) : "");
+  if (!constraint.has_exception()) return note;
+  return "exception until " + utc_text(constraint.exception().expires()) +
+         (note.empty() ? "" : "; " + note);
 }
 
-void tell_what_is_in_effect(const Levels& levels, const fs::Settings& written, Output output) {
+void tell_what_is_in_effect(Api& api, const Levels& levels, const fs::Settings& written,
+                            Output output) {
   const auto tell = [&](const std::string& line) {
     if (output == Output::kTable)
       std::cout << line << "\n";
@@ -81,9 +110,25 @@ void tell_what_is_in_effect(const Levels& levels, const fs::Settings& written, O
   Levels above(levels.begin(), levels.end() - 1), now = above;
   *now.emplace_back(own).mutable_settings() = written;
 
+  std::set<std::string> overruled;  // by a lock or an exception
+  const std::vector<std::string> changed = changed_paths(own.settings(), written);
+  try {
+    for (const auto& value : above.empty() ? Entries() : read_effective(api, own.key())) {
+      if (!value.constraint().capped() && !value.constraint().has_exception()) continue;
+      overruled.insert(value.path());
+      if (std::ranges::count(changed, value.path()) +
+              std::ranges::count(changed, leaf_of_path(value.path())) >
+          0)
+        tell(printable(value.path()) + " is " + shown(value.value()) + " at " + scope + ": " +
+             guard_note(own.key(), value.constraint()));
+    }
+  } catch (const std::runtime_error&) {  // the write itself has succeeded
+  }
+
   std::map<std::string, Entries> inherited;  // by leaf
-  for (LeafEntry& entry : values_of(effective_of(above)))
-    inherited[entry.leaf].push_back(std::move(entry));
+  for (const auto& entry : values_of(unguarded(above)))
+    if (!overruled.contains(entry.path()))
+      inherited[std::string(leaf_of_path(entry.path()))].push_back(entry);
   for (const Setting& setting : all_settings()) {
     const bool taken_back = setting.state_in(written) == fs::SETTING_STATE_UNSET &&
                             setting.state_in(own.settings()) != fs::SETTING_STATE_UNSET;
@@ -91,19 +136,21 @@ void tell_what_is_in_effect(const Levels& levels, const fs::Settings& written, O
     tell("no " + setting.path + " at " + scope + " now" +
          (is_ceiling(setting) ? ", so nothing limits it" : "") + "; `writ inherit" + flags + " " +
          setting.path + "` restores " +
-         list_of(inherited[setting.path], above, setting.shape.is_string_map()));
+         list_of(inherited[setting.path], own.key(), setting.shape.is_string_map()));
   }
 
-  const auto says = [](const Entries& entries, const LeafEntry& wanted) {
-    return std::ranges::any_of(entries, [&](const LeafEntry& one) {
-      return one.path == wanted.path && shown(one.value) == shown(wanted.value);
+  const auto says = [](const Entries& entries, const auto& wanted) {
+    return std::ranges::any_of(entries, [&](const auto& one) {
+      return one.path() == wanted.path() && shown(one.value()) == shown(wanted.value());
     });
   };
-  const Entries before = values_of(effective_of(levels)), said = values_of(written);
-  Entries back = values_of(effective_of(now));
-  std::erase_if(back, [&](const LeafEntry& one) { return says(before, one) || says(said, one); });
+  const Entries before = values_of(unguarded(levels)), said = values_of(unguarded({now.back()}));
+  Entries back = values_of(unguarded(now));
+  std::erase_if(back, [&](const auto& one) {
+    return overruled.contains(one.path()) || says(before, one) || says(said, one);
+  });
   if (!back.empty())
-    tell("in effect at " + scope + " now: " + list_of(back, above, true) + "; `writ revert" +
+    tell("in effect at " + scope + " now: " + list_of(back, own.key(), true) + "; `writ revert" +
          flags + " --to-version " + std::to_string(own.version()) + "` goes back");
 }
 

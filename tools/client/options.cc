@@ -6,6 +6,7 @@
 #include <map>
 
 #include "tools/client/export_source.h"
+#include "tools/client/saved_login.h"
 #include "tools/client/scope_name.h"
 #include "tools/terminal/exit_codes.h"
 #include "tools/terminal/option_checks.h"
@@ -37,7 +38,10 @@ int report_refusal(const Refusal& refusal) {
   std::cerr << "writ: " << printable(refusal.message) << "\n";
   for (const std::string& violation : refusal.violations)
     if (violation != refusal.message) std::cerr << "writ: " << printable(violation) << "\n";
-  if (refusal.code == "unauthenticated") std::cerr << "writ: WRIT_TOKEN is where the token goes\n";
+  if (refusal.code == "unauthenticated" && refusal.message.find("writ login") == std::string::npos)
+    std::cerr << (refusal.message.starts_with("the JWT")
+                      ? "writ: run `writ login`, or put a new JWT in WRIT_TOKEN\n"
+                      : "writ: WRIT_TOKEN is where the token goes\n");
   if (refusal.lacks_reason) std::cerr << "writ: -m TEXT gives the reason\n";
   // If there is no other change, trying again would not help.
   const bool lost = refusal.code != "failed_precondition" || refusal.conflict;
@@ -114,6 +118,7 @@ void add_export_option(CLI::App& command, ClientOptions& options) {
 
 std::unique_ptr<Api> connect(Server server) {
   if (const char* token = std::getenv("WRIT_TOKEN")) server.token = token;
+  if (server.token.empty()) server.token = saved_token(server.url);
   return std::make_unique<Api>(server);
 }
 

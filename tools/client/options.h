@@ -24,6 +24,7 @@ struct ClientOptions {
   std::string resource;  ///< Instead of a scope.
   std::string reason;
   std::string from_export;  ///< A file that is asked instead of the server.
+  bool propose = false, emergency = false;
 
   flyteidl2::settings::SettingsKey key() const;
   /// The scope or the resource in the form for people.

@@ -6,6 +6,7 @@
 #include <map>
 #include <vector>
 
+#include "tools/client/change_set.h"
 #include "tools/client/print.h"
 #include "tools/client/record.h"
 #include "tools/client/scope_name.h"
@@ -87,6 +88,7 @@ int show_preview(Api& api, const ClientOptions& options,
   else
     print_message(preview, options.output);
   tell_dry_run();
+  if (!options.propose && !options.emergency) warn_if_blocked(preview.blocked());
   if (preview.needs_reason() && options.reason.empty())
     std::cerr << "writ: the change itself needs a reason: -m TEXT gives it\n";
   return kSuccess;

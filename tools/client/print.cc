@@ -9,7 +9,9 @@
 #include <iostream>
 
 #include "schema/json/protojson.h"
+#include "schema/settings/guard_diff.h"
 #include "tools/client/last_applied.h"
+#include "tools/client/scope_name.h"
 #include "tools/client/setting_value.h"
 #include "tools/client/yaml_text.h"
 #include "tools/terminal/printable.h"
@@ -124,15 +126,20 @@ std::string ago(std::int64_t seconds) {
   return "now";
 }
 
-std::string time_text(const google::protobuf::Timestamp& time) {
+std::string utc_text(const google::protobuf::Timestamp& time) {
   const std::time_t seconds = time.seconds();
   std::tm parts{};
   char text[64];
   if (gmtime_r(&seconds, &parts) == nullptr ||
       std::strftime(text, sizeof text, "%Y-%m-%d %H:%M:%SZ", &parts) == 0)
     return "?";
-  if (!is_on_terminal()) return text;  // somebody may keep it
-  return text + (" (" + ago(std::time(nullptr) - seconds)) + ")";
+  return text;
+}
+
+std::string time_text(const google::protobuf::Timestamp& time) {
+  std::string text = utc_text(time);
+  if (!is_on_terminal() || text == "?") return text;  // somebody may keep it
+  return text + (" (" + ago(std::time(nullptr) - time.seconds())) + ")";
 }
 
 void print_field(const std::string& name, const std::string& value) {
@@ -143,18 +150,32 @@ void print_field(const std::string& name, const std::string& value) {
   std::cout << painted(padded, Colour::kDim) << printable(value) << "\n";
 }
 
+namespace {
+
+std::string side_text(const audit::v1::LeafValue& value, std::size_t most) {
+  return shortened(shown(value), most) +
+         (value.has_expires() ? " until " + utc_text(value.expires()) : "");
+}
+
+}  // namespace
+
 std::string change_text(const audit::v1::LeafChange& change, std::size_t most) {
-  return (change.has_before() ? shortened(shown(change.before()), most) : "nothing") + " -> " +
-         (change.has_after() ? shortened(shown(change.after()), most) : "nothing");
+  return (change.has_before() ? side_text(change.before(), most) : "nothing") + " -> " +
+         (change.has_after() ? side_text(change.after(), most) : "nothing");
 }
 
 Table::Cell change_cell(const audit::v1::LeafChange& change, std::size_t most) {
-  const std::string path = printable(change.path());
+  const std::string path =
+      (change.has_key() ? scope_name(change.key()) + " " : "") +
+      printable((change.aspect().empty() ? "" : change.aspect() + " ") + change.path());
+  if (change.aspect() == kLockAspect)
+    return change.has_after() ? Table::Cell("+ " + path, Colour::kGreen)
+                              : Table::Cell("- " + path, Colour::kRed);
   // What a map had or gets is told by its entries.
   if (!change.has_before() || (change.has_after() && is_whole_map(change.before())))
-    return {"+ " + path + ": " + shortened(shown(change.after()), most), Colour::kGreen};
+    return {"+ " + path + ": " + side_text(change.after(), most), Colour::kGreen};
   if (!change.has_after() || is_whole_map(change.after()))
-    return {"- " + path + ": " + shortened(shown(change.before()), most), Colour::kRed};
+    return {"- " + path + ": " + side_text(change.before(), most), Colour::kRed};
   return {"~ " + path + ": " + change_text(change, most), Colour::kYellow};
 }
 

@@ -50,6 +50,9 @@ void print_message(const google::protobuf::Message& message, Output output, bool
 /// `2026-11-30 06:50:33Z (3 min ago)`; without how long ago unless standard output is a terminal.
 std::string time_text(const google::protobuf::Timestamp& time);
 
+/// The same, never with how long ago.
+std::string utc_text(const google::protobuf::Timestamp& time);
+
 /// `3 min ago`; "now" for less than a second, or a time in the future.
 std::string ago(std::int64_t seconds);
 

@@ -92,6 +92,7 @@ std::string last_change(Api& api, const fs::SettingsKey& key, const std::string&
   audit::v1::ListChangesRequest request;
   *request.mutable_filter()->mutable_key() = key;
   request.mutable_filter()->set_path(path);
+  request.mutable_filter()->set_type("settings.");
   request.set_page_size(1);
   try {
     const auto response = api.call<audit::v1::ListChangesResponse>(request);

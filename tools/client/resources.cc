@@ -6,6 +6,8 @@
 #include <random>
 #include <thread>
 
+#include "schema/text/hex.h"
+
 namespace writ::client {
 namespace {
 
@@ -13,9 +15,25 @@ constexpr int kResourceAttempts = 10;
 constexpr int kPauseSteps = 20;  // of a millisecond, more with each try
 constexpr int kFirstError = 400;
 
+/// Percent-encodes a path segment or a query value.
+std::string url_escaped(std::string_view text) {
+  std::string out;
+  for (const char& c : text) {
+    const bool plain = (c >= 'a' && c <= 'z') || (c >= '0' && c <= ':') || c == '-' || c == '.';
+    out += plain ? std::string(1, c) : "%" + hex(std::string_view(&c, 1));
+  }
+  return out;
+}
+
+/// "" for an empty value.
+std::string query_parameter(const std::string& name, const std::string& value) {
+  return value.empty() ? "" : "&" + name + "=" + url_escaped(value);
+}
+
 std::string path_of(const ResourceType& type, const std::string& name_space) {
   const std::string path = "/apis/" + type.api_version() + "/";
-  return path + (name_space.empty() ? "" : "namespaces/" + name_space + "/") + type.plural;
+  return path + (name_space.empty() ? "" : "namespaces/" + url_escaped(name_space) + "/") +
+         type.plural;
 }
 
 JsonValue read(const std::string& body) {
@@ -34,6 +52,28 @@ std::vector<JsonValue> items_of(JsonValue answer) {
   if (answer.find({"items"}) == nullptr || answer["items"].array() == nullptr)
     throw Unreachable("the server sent no list");
   return std::move(*answer["items"].array());
+}
+
+std::string selection_query(const Selection& selection) {
+  return query_parameter("labelSelector", selection.labels) +
+         query_parameter("fieldSelector", selection.fields) +
+         (selection.below ? "&below=true" : "");
+}
+
+std::string control_path(const JsonValue& object, const std::string& controller) {
+  return "/apis/control/" + url_escaped(object.text_at({"metadata", "uid"})) + "/" +
+         url_escaped(controller);
+}
+
+std::int64_t integer_field(const JsonValue& object, const char* name) {
+  const JsonValue* const field = object.find({name});
+  if (field == nullptr || field->integer() == nullptr)
+    throw Unreachable(std::string("the server sent no ") + name);
+  return *field->integer();
+}
+
+ControlState control_state(JsonValue response) {
+  return {integer_field(response, "version"), std::move(response["data"])};
 }
 
 }  // namespace
@@ -58,11 +98,76 @@ JsonValue Resources::send(const std::string& method, const std::string& path,
 
 JsonValue Resources::get(const ResourceType& type, const std::string& name_space,
                          const std::string& name, const std::string& at) {
-  return send("GET", path_of(type, name_space) + "/" + name + (at.empty() ? "" : "?at=" + at), "");
+  return send("GET",
+              path_of(type, name_space) + "/" + url_escaped(name) +
+                  (at.empty() ? "" : "?at=" + url_escaped(at)),
+              "");
 }
 
 std::vector<JsonValue> Resources::list(const ResourceType& type, const std::string& name_space) {
   return items_of(send("GET", path_of(type, name_space), ""));
+}
+
+Page Resources::page(const ResourceType& type, const Selection& selection,
+                     const PageOptions& options) {
+  std::string query = "?limit=" + std::to_string(options.limit) + selection_query(selection) +
+                      query_parameter("index", options.index) +
+                      query_parameter("consistency", options.consistency) +
+                      query_parameter("at", options.at) +
+                      query_parameter("continue", options.cursor);
+  if (!options.index.empty() || !options.value.empty())
+    query += "&value=" + url_escaped(options.value);
+  if (options.descending) query += "&descending=true";
+  JsonValue response = send("GET", path_of(type, selection.name_space) + query, "");
+  Page result;
+  result.cursor = response.text_at({"metadata", "continue"});
+  result.resource_version = response.text_at({"metadata", "resourceVersion"});
+  result.items = items_of(std::move(response));
+  return result;
+}
+
+void Resources::watch(const ResourceType& type, const Selection& selection,
+                      const std::string& resource_version,
+                      const std::function<bool(const WatchEvent&)>& take) {
+  const std::string path = path_of(type, selection.name_space) +
+                           "?watch=true&allowWatchBookmarks=true" + selection_query(selection) +
+                           query_parameter("resourceVersion", resource_version);
+  const Api::Answer answer = api_->get_lines(path, [&](const std::string& line) {
+    JsonValue value = read(line);
+    const WatchEvent event{std::string(value.text_at({"type"})), std::move(value["object"])};
+    if (event.type == "ERROR")
+      throw ResourceRefused(static_cast<int>(integer_field(event.object, "code")), event.object);
+    return take(event);
+  });
+  if (answer.status != 200) throw ResourceRefused(answer.status, read(answer.body));
+}
+
+std::string Resources::print(const JsonValue& object, bool one_line) {
+  Api::Answer answer = api_->send_json(
+      "POST", one_line ? "/apis/print?form=summarize" : "/apis/print", json_text(object));
+  if (answer.status >= kFirstError) throw ResourceRefused(answer.status, read(answer.body));
+  return std::move(answer.body);
+}
+
+ControlState Resources::control(const JsonValue& object, const std::string& controller) {
+  try {
+    return control_state(send("GET", control_path(object, controller), ""));
+  } catch (const ResourceRefused& e) {
+    if (e.status != 404) throw;
+    return {};
+  }
+}
+
+ControlState Resources::set_control(const JsonValue& object, const std::string& controller,
+                                    const ControlState& state) {
+  JsonValue body;
+  body["version"] = state.version;
+  body["data"] = state.data;
+  return control_state(send("PUT", control_path(object, controller), json_text(body)));
+}
+
+void Resources::remove_control(const JsonValue& object, const std::string& controller) {
+  send("DELETE", control_path(object, controller), "");
 }
 
 JsonValue Resources::operation(const char* op, const JsonValue& object, JsonValue patch) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cstdint>
 #include <functional>
 #include <memory>
 #include <stdexcept>
@@ -27,6 +28,39 @@ class ResourceRefused : public std::runtime_error {
   bool is_conflict() const { return cause == "ResourceVersionConflict"; }
 };
 
+/// Which objects to list or watch. Selectors have Kubernetes' syntax.
+struct Selection {
+  std::string name_space = {};  ///< "" for all namespaces.
+  bool below = false;           ///< Include descendant namespaces.
+  std::string labels = {}, fields = {};
+};
+
+struct PageOptions {
+  std::size_t limit = 100;  ///< The server returns at most 1,000.
+  std::string index = {}, value = {};
+  bool descending = false;
+  std::string consistency = {};  ///< `snapshot`, `consistent` or `live`; "" for the default.
+  std::string at = {};           ///< An earlier position or time.
+  std::string cursor = {};       ///< From the previous page; keep the other options the same.
+};
+
+struct Page {
+  std::vector<JsonValue> items;
+  std::string cursor;            ///< "" on the last page. A short page need not be the last.
+  std::string resource_version;  ///< Where a watch continues the list.
+};
+
+struct WatchEvent {
+  std::string type;  ///< `ADDED`, `MODIFIED`, `DELETED` or `BOOKMARK`.
+  JsonValue object;
+};
+
+/// A controller's private state for one object. It is not logged.
+struct ControlState {
+  std::int64_t version = 0;  ///< The optimistic lock; 0 if nothing is stored.
+  JsonValue data = {};
+};
+
 /// Reads and writes resources. Objects have the server's form, with apiVersion, kind and metadata.
 /// A change depends on what was read: `replace` and `remove` apply only to that version, and a
 /// patch only to that object, never to a newer one with the same name. Throws ResourceRefused, and
@@ -43,6 +77,27 @@ class Resources {
                 const std::string& at = "");
   /// All objects of a namespace, or of all namespaces with "".
   std::vector<JsonValue> list(const ResourceType& type, const std::string& name_space);
+  Page page(const ResourceType& type, const Selection& selection, const PageOptions& options = {});
+
+  /// Passes each change after `resource_version` to `take`, until that returns false or the server
+  /// ends the watch. With "", existing objects come first. Throws ConnectionLost if interrupted:
+  /// resume from the last event's version. On ResourceRefused with status 410, list again. `take`
+  /// must use another Resources for its own calls.
+  void watch(const ResourceType& type, const Selection& selection,
+             const std::string& resource_version,
+             const std::function<bool(const WatchEvent&)>& take);
+  /// Interrupts a watch. Safe from any thread.
+  void stop() { api_->stop(); }
+
+  /// The output of the type's printer, in full or as one line.
+  std::string print(const JsonValue& object, bool one_line = false);
+
+  /// Version 0 if there is no such state or object.
+  ControlState control(const JsonValue& object, const std::string& controller);
+  /// Conflicts unless `state.version` is current. Returns the new state.
+  ControlState set_control(const JsonValue& object, const std::string& controller,
+                           const ControlState& state);
+  void remove_control(const JsonValue& object, const std::string& controller);
 
   JsonValue create(const JsonValue& object);
   JsonValue replace(const JsonValue& object);

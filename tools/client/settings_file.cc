@@ -160,6 +160,27 @@ std::optional<FileError> read_group(const DocumentNode& group, const std::string
   return std::nullopt;
 }
 
+/// Moves the key `locks` out of a file's root.
+std::optional<FileError> take_locks(DocumentNode* root, std::set<std::string>* locks) {
+  const auto found = std::ranges::find_if(root->children,
+                                          [](const auto& one) { return one.key->text == "locks"; });
+  if (found == root->children.end()) return std::nullopt;
+  if (locks == nullptr)
+    return FileError{found->key->line, "locks", "only `writ sync` applies locks from a file"};
+  const std::string form = "must be a list of paths, such as [task_resource.max.gpu], or []";
+  if (!found->value->is_list()) return FileError{found->key->line, "locks", form};
+  for (const auto& [key, item] : found->value->children) {
+    if (!item->is_scalar()) return FileError{item->line, "locks", form};
+    try {
+      locks->insert(find_place(item->text).path());
+    } catch (const UsageError& e) {
+      return FileError{item->line, "locks", e.what()};
+    }
+  }
+  root->children.erase(found);
+  return std::nullopt;
+}
+
 /// The line of the longest key that `path` starts with, and the length of the rest of `path`.
 std::pair<int, std::size_t> nearest_key(const DocumentNode& group, std::string_view path,
                                         int line) {
@@ -205,7 +226,8 @@ std::string FileError::text(int first_line) const {
   return out + message;
 }
 
-std::variant<fs::Settings, FileError> read_settings_file(std::string_view text) {
+std::variant<fs::Settings, FileError> read_settings_file(std::string_view text,
+                                                         std::set<std::string>* locks) {
   if (lost_origin(text))
     return FileError{0, "",
                      std::string("the first lines, which tell the scope and the version, are "
@@ -228,7 +250,9 @@ std::variant<fs::Settings, FileError> read_settings_file(std::string_view text) 
     const DocumentNode::Ptr root = only_document(documents);
     if (!root->is_map())
       return FileError{root->line, "", "the file must be lines of `path: value`"};
-    if (auto error = read_group(*root, "", &settings)) return *error;
+    DocumentNode values = *root;
+    if (auto error = take_locks(&values, locks)) return *error;
+    if (auto error = read_group(values, "", &settings)) return *error;
   } catch (const BadDocument& e) {
     return FileError{e.line(), "", e.what()};
   }

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <set>
 #include <string>
 #include <string_view>
 #include <variant>
@@ -36,8 +37,9 @@ struct FileError {
 /// The settings in a file: each in state VALUE or UNSET. Refuses invalid YAML, unknown paths
 /// (suggesting the nearest), duplicates, and values of the wrong type; the server checks the rules
 /// for values. Refuses an incomplete file, and one without settings, which a failed command may
-/// leave: `{}` means that on purpose.
-std::variant<flyteidl2::settings::Settings, FileError> read_settings_file(std::string_view text);
+/// leave: `{}` means that on purpose. With `locks`, the file may list paths under that key.
+std::variant<flyteidl2::settings::Settings, FileError> read_settings_file(
+    std::string_view text, std::set<std::string>* locks = nullptr);
 
 /// The line of the setting or map entry that a server's `invalid PATH ...` is about; 0 if there is
 /// none. `documents` are those of a settings file.

@@ -1,8 +1,5 @@
 #include "tools/operate/accept_log.h"
 
-#include <pwd.h>
-#include <unistd.h>
-
 #include <CLI/CLI.hpp>
 #include <iostream>
 #include <memory>
@@ -11,8 +8,10 @@
 #include "events/database/connection.h"
 #include "events/database/migrator.h"
 #include "events/log/log_events.h"
-#include "events/log/sequencer.h"
-#include "tools/client/kinds.h"
+#include "events/log/write/accept_log.h"
+#include "events/log/write/sequencer.h"
+#include "projections/access/principals.h"
+#include "service/app/kinds.h"
 #include "tools/client/options.h"
 #include "tools/operate/connect.h"
 #include "tools/operate/database.h"
@@ -36,12 +35,6 @@ struct AcceptLogOptions {
   std::string reason;
 };
 
-/// The user who runs the program.
-std::string actor() {
-  const passwd* const user = getpwuid(geteuid());
-  return "operator:" + (user != nullptr ? user->pw_name : std::to_string(geteuid()));
-}
-
 int accept_log(const AcceptLogOptions& options) {
   const bool is_private = options.database.database_url.empty();
   check_had_service(options.database);
@@ -64,11 +57,14 @@ int accept_log(const AcceptLogOptions& options) {
                                   [&](const std::string& line) { tell("warning: " + line); });
   if (!signer)
     throw StartError("without a --signing-key there is no last checkpoint to compare with");
-  const LogAcceptance done = accept_log(connection, sequencer, *signer, actor(), options.reason);
+  const LogAcceptance done =
+      accept_log(connection, sequencer, *signer, operator_actor(), options.reason);
   if (done.why.empty()) {
     std::cout << "nothing to accept: the log continues the last checkpoint\n";
   } else {
     std::cout << "accepted at position " << done.position.value << ": " << done.why << '\n';
+    if (first_principal_position(connection).value > 0)
+      tell("tokens and grants are suspended; review them with `writ confirm-access`");
   }
   return kSuccess;
 }

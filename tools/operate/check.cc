@@ -4,8 +4,8 @@
 #include <iostream>
 
 #include "events/errors.h"
-#include "schema/resources/field_path.h"
-#include "schema/resources/yaml_file.h"
+#include "schema/resources/definition/yaml_file.h"
+#include "schema/resources/validation/field_path.h"
 #include "tools/client/input_file.h"
 #include "tools/client/options.h"
 #include "tools/operate/check_objects.h"

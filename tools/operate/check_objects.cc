@@ -4,10 +4,10 @@
 #include <iomanip>
 #include <sstream>
 
+#include "service/resources/api/print.h"
 #include "service/resources/conditions.h"
-#include "service/resources/object.h"
-#include "service/resources/prepare.h"
-#include "service/resources/print.h"
+#include "service/resources/write/generated_names.h"
+#include "service/resources/write/object.h"
 
 namespace writ {
 namespace {
@@ -178,7 +178,7 @@ std::vector<CheckedObject> check_objects(const std::vector<Definition>& types,
     one.checked.name = std::string(object.text_at({"kind"})) + "/" +
                        std::string(object.text_at({"metadata", "name"}));
     one.type = definitions.find_kind(object.text_at({"apiVersion"}), object.text_at({"kind"}));
-    if (one.type == nullptr) {
+    if (one.type == nullptr || one.type->built_in != BuiltIn::kNo) {
       one.checked.faults = {"no definition declares its apiVersion and kind"};
       continue;
     }
@@ -191,7 +191,7 @@ std::vector<CheckedObject> check_objects(const std::vector<Definition>& types,
     create.body = object;
     try {
       set_namespace(create);
-      create.name = names_of(write).front().name;
+      create.name = name_of(write, 0);
       make(std::move(create), all.size(), one);
     } catch (const ResourceError& e) {
       std::ranges::move(messages_of(e), std::back_inserter(one.checked.faults));

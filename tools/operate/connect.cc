@@ -1,5 +1,8 @@
 #include "tools/operate/connect.h"
 
+#include <pwd.h>
+#include <unistd.h>
+
 #include <CLI/CLI.hpp>
 #include <filesystem>
 #include <iostream>
@@ -7,8 +10,8 @@
 #include "events/database/connection.h"
 #include "events/database/migrator.h"
 #include "events/errors.h"
-#include "events/private_postgres/cluster_home.h"
 #include "tools/operate/database.h"
+#include "tools/postgres/cluster_home.h"
 #include "tools/terminal/exit_codes.h"
 #include "tools/terminal/given_options.h"
 #include "tools/terminal/printable.h"
@@ -43,9 +46,9 @@ void check_had_service(const DatabaseOptions& options) {
       "; give the one of `writ serve` as --data-dir, or its database as --database-url");
 }
 
-void on_database(
-    const DatabaseOptions& options, const std::string& stopped,
-    const std::function<void(const std::string&, const std::function<void()>&)>& work) {
+void on_database(const DatabaseOptions& options, const std::string& stopped,
+                 const std::function<void(const std::string&, const std::function<void()>&)>& work,
+                 const std::string& instead) {
   check_had_service(options);
   StopSignals signals;
   const auto tell = [](std::string_view line) { std::cerr << "writ: " << line << std::endl; };
@@ -56,9 +59,13 @@ void on_database(
       if (signals.requested()) throw StartError(stopped);
     });
   } catch (const DirectoryInUse& e) {
-    throw StartError(std::string(e.what()) +
-                     "; have that service do it: give its address as --url http://HOST:PORT");
+    throw StartError(std::string(e.what()) + "; " + instead);
   }
+}
+
+std::string operator_actor() {
+  const passwd* const user = getpwuid(geteuid());
+  return "operator:" + (user != nullptr ? user->pw_name : std::to_string(geteuid()));
 }
 
 void tell_left_out(const std::vector<std::string>& types) {

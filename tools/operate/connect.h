@@ -33,7 +33,12 @@ void check_had_service(const DatabaseOptions& options);
 /// that says what to do instead.
 void on_database(const DatabaseOptions& options, const std::string& stopped,
                  const std::function<void(const std::string& serving,
-                                          const std::function<void()>& check_stop)>& work);
+                                          const std::function<void()>& check_stop)>& work,
+                 const std::string& instead =
+                     "have that service do it: give its address as --url http://HOST:PORT");
+
+/// The actor of events that a command appends directly: the user who runs it.
+std::string operator_actor();
 
 /// Lists on standard error the types whose indexes were left out.
 void tell_left_out(const std::vector<std::string>& types);

@@ -4,8 +4,8 @@
 #include <memory>
 #include <string>
 
-#include "events/private_postgres/server.h"
 #include "tools/operate/database_options.h"
+#include "tools/postgres/server.h"
 
 namespace writ {
 
@@ -33,6 +33,9 @@ class ServiceDatabase {
   /// The role to serve as, for `migrate`; "" when one connection string migrates and serves: then
   /// only triggers keep the log append-only. Throws StartError when it is malformed.
   std::string serving_role() const;
+
+  /// Known only of the private PostgreSQL.
+  bool wal_is_full() const { return private_ && private_->wal_is_full(); }
 
  private:
   std::unique_ptr<PrivatePostgres> private_;

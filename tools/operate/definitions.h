@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "schema/resources/definition.h"
-#include "schema/resources/definition_file.h"
+#include "schema/resources/definition/definition_file.h"
 #include "schema/resources/limits.h"
 
 namespace writ {

@@ -7,9 +7,9 @@
 #include <memory>
 #include <optional>
 
-#include "events/private_postgres/cluster_home.h"
 #include "tools/client/options.h"
 #include "tools/operate/log_options.h"
+#include "tools/postgres/cluster_home.h"
 #include "tools/terminal/exit_codes.h"
 
 namespace writ {

@@ -10,8 +10,8 @@
 
 #include "events/proof/note.h"
 #include "projections/replay/export_check.h"
+#include "service/app/kinds.h"
 #include "tools/client/export_source.h"
-#include "tools/client/kinds.h"
 #include "tools/client/options.h"
 #include "tools/operate/checkpoint_file.h"
 #include "tools/operate/connect.h"

@@ -3,8 +3,8 @@
 #include <CLI/CLI.hpp>
 #include <fstream>
 
-#include "events/private_postgres/cluster_home.h"
 #include "events/proof/note.h"
+#include "tools/postgres/cluster_home.h"
 
 namespace writ {
 namespace {

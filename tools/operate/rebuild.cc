@@ -6,7 +6,7 @@
 #include <optional>
 
 #include "projections/replay/rebuild.h"
-#include "tools/client/kinds.h"
+#include "service/app/kinds.h"
 #include "tools/client/options.h"
 #include "tools/operate/connect.h"
 #include "tools/terminal/exit_codes.h"

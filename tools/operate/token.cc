@@ -10,10 +10,13 @@
 #include <string>
 #include <vector>
 
-#include "events/private_postgres/cluster_home.h"
+#include "service/api/proto_time.h"
 #include "service/identity/token_file.h"
+#include "tools/client/access/tokens.h"
+#include "tools/postgres/cluster_home.h"
 #include "tools/terminal/command.h"
 #include "tools/terminal/exit_codes.h"
+#include "tools/terminal/given_options.h"
 #include "tools/terminal/option_checks.h"
 #include "tools/terminal/time_input.h"
 
@@ -32,7 +35,12 @@ printed once, on standard output, and never stored: the file has only its SHA-25
   writ token create --name ci --role editor --scope production --expires-in 90d
   writ token create --name ann@example.com --role viewer --scope '*' --behind-proxy
   writ token list
-  writ token revoke ci)";
+  writ token revoke ci
+
+With --url, an admin does the same through the API: the change is an event, and holds on every server.
+
+  writ token create --url "$WRIT_URL" --name ci --role editor --scope production -m "deploys"
+  writ token revoke --url "$WRIT_URL" ci -m leaked)";
 
 struct TokenCommand {
   TokenFileOptions file;
@@ -43,6 +51,9 @@ struct TokenCommand {
   std::string expires_in;
   std::string instance = "default";
   bool behind_proxy = false;
+  bool person = false;
+  client::ClientOptions remote;
+  bool at_server = false;
   // the chosen subcommand; set while the command line is parsed
   int (*act)(const TokenCommand&) = nullptr;
 };
@@ -81,7 +92,8 @@ void add_create_options(CLI::App& create, TokenCommand& options) {
       ->check(must_parse(RoleScope::parse));
   create
       .add_option("--expires-in", options.expires_in,
-                  "How long it is valid, such as 12h, 90d or 8w; without this, it never expires")
+                  "How long it is valid, such as 12h, 90d or 8w; without this, it never expires, "
+                  "or with --url when your own token does")
       ->type_name("TIME")
       ->check(must_hold(is_token_lifetime,
                         "is not a time from 1s to 100000w, such as 12h, 90d or 8w; months and "
@@ -93,9 +105,16 @@ void add_create_options(CLI::App& create, TokenCommand& options) {
       })
       ->type_name("NAME")
       ->capture_default_str();
-  create.add_flag(
-      "--behind-proxy", options.behind_proxy,
-      "Without a secret: the authenticating proxy of `writ serve` identifies the caller");
+  create
+      .add_flag("--behind-proxy", options.behind_proxy,
+                "Without a secret: the authenticating proxy of `writ serve` identifies the caller")
+      ->excludes("--url");
+  create.add_flag("--person", options.person, "It belongs to a person, who may approve proposals")
+      ->excludes("--url");
+  create
+      .add_flag("--propose", options.remote.propose,
+                "Ask an admin for approval, as a protected scope requires")
+      ->needs("--url");
 }
 
 /// Whether a service or a token was ever in the directory.
@@ -124,12 +143,26 @@ void warn_without_administrator(const std::vector<Token>& tokens) {
       << std::endl;
 }
 
+identity::v1::CreateTokenRequest token_request(const TokenCommand& options) {
+  identity::v1::CreateTokenRequest request;
+  request.set_name(options.name);
+  request.set_role(options.role);
+  for (const std::string& scope : options.scopes) request.add_scopes(scope);
+  if (!options.expires_in.empty())
+    *request.mutable_expires() = to_proto(now() + *parse_typed_duration(options.expires_in));
+  request.set_instance(options.instance);
+  request.set_propose(options.remote.propose);
+  return request;
+}
+
 int create_token(const TokenCommand& options) {
+  if (options.at_server)
+    return client::create_token_at_server(options.remote, token_request(options));
   Token token;
+  token.caller.is_person = options.person;
   token.caller.name = options.name;
-  token.caller.role = *parse_role(options.role);
   for (const std::string& scope : options.scopes)
-    token.caller.scopes.push_back(RoleScope::parse(scope));
+    token.caller.grants.push_back({*parse_role(options.role), RoleScope::parse(scope)});
   token.created = now();
   if (!options.expires_in.empty())
     token.expires = now() + *parse_typed_duration(options.expires_in);
@@ -155,19 +188,20 @@ int create_token(const TokenCommand& options) {
 }
 
 int list_tokens(const TokenCommand& options) {
+  if (options.at_server) return client::list_tokens_at_server(options.remote);
   std::vector<std::vector<std::string>> rows = {
       {"NAME", "ROLE", "SCOPES", "CREATED", "EXPIRES", "INSTANCE", "BY"}};
   if (std::filesystem::exists(options.file.path())) {
     for (const Token& token : read_tokens(options.file.path())) {
       std::string scopes;
-      for (const RoleScope& scope : token.caller.scopes)
-        scopes += (scopes.empty() ? "" : ",") + scope.text();
+      for (const Grant& grant : token.caller.grants)
+        scopes += (scopes.empty() ? "" : ",") + grant.scope.text();
       std::string expires = "never";
       if (token.expires)
         expires = format_timestamp(*token.expires).substr(0, 16) + "Z" +
                   (*token.expires <= now() ? " (over)" : "");
-      rows.push_back({token.caller.name, std::string(role_name(token.caller.role)), scopes,
-                      format_timestamp(token.created).substr(0, 16) + "Z", expires,
+      rows.push_back({token.caller.name, std::string(role_name(token.caller.grants.front().role)),
+                      scopes, format_timestamp(token.created).substr(0, 16) + "Z", expires,
                       token.caller.instance, token.secret_sha256.empty() ? "proxy" : "secret"});
     }
   }
@@ -186,6 +220,7 @@ int list_tokens(const TokenCommand& options) {
 }
 
 int revoke_token(const TokenCommand& options) {
+  if (options.at_server) return client::revoke_token_at_server(options.remote, options.name);
   std::vector<Token> left;
   change_checked(options.file.path(), [&](std::vector<Token>& tokens) {
     if (std::erase_if(tokens, [&](const Token& one) { return one.caller.name == options.name; }) ==
@@ -219,7 +254,8 @@ bool is_of_another_server(const TokenCommand& options) {
             << (is_in_use(options.file.data_directory) ? ", and another one may run in "
                                                        : ", but no server runs in ")
             << here
-            << ": run this on that server's machine with --data-dir or --token-file as it has them"
+            << ": run this on that server's machine with --data-dir or --token-file as it has "
+               "them, or add --url \"$WRIT_URL\" to use its API"
             << std::endl;
   return true;
 }
@@ -264,8 +300,10 @@ void add_token_file_option(CLI::App& command, std::filesystem::path& file) {
 void add_token_command(CommandSet& commands) {
   const auto options = std::make_shared<TokenCommand>();
   CLI::App& token =
-      commands.add("token", "Create, list or revoke tokens: who may do what",
-                   [options] { return is_lost(*options) ? kUsageError : options->act(*options); });
+      commands.add("token", "Create, list or revoke tokens: who may do what", [options] {
+        if (options->at_server) return client::report([&] { return options->act(*options); });
+        return is_lost(*options) ? kUsageError : options->act(*options);
+      });
   token.require_subcommand(1);
   token.footer(kNotes);
   const auto add = [&](const char* name, const char* about, int (*act)(const TokenCommand&)) {
@@ -275,7 +313,19 @@ void add_token_command(CommandSet& commands) {
                                  ->envname("WRIT_DATA_DIR")
                                  ->type_name("DIR")
                                  ->capture_default_str();
-    one->callback([options, act, directory] {
+    client::add_server_options(*one, options->remote.server,
+                               "Use this server's API instead of the file");
+    // WRIT_URL alone must not turn an edit of the file into an event.
+    CLI::Option* url = one->get_option("--url")->envname("")->default_str("");
+    if (act != list_tokens) {
+      client::add_reason_option(*one, options->remote);
+      one->get_option("--reason")->needs(url);
+    }
+    one->callback([options, act, directory, one, url] {
+      options->at_server = url->count() > 0;
+      if (options->at_server &&
+          (on_command_line(*one, "--data-dir") || on_command_line(*one, "--token-file")))
+        throw CLI::ValidationError("--url", "cannot be combined with --data-dir or --token-file");
       options->act = act;
       options->directory_named = directory->count() > 0;
     });
@@ -289,6 +339,16 @@ void add_token_command(CommandSet& commands) {
       ->add_option("name", options->name, "Whose")
       ->required()
       ->type_name("NAME");
+  CLI::App* record = token.add_subcommand(
+      "record", "Record the server's token file in the log, and from now on each change of it");
+  client::add_server_options(*record, options->remote.server);
+  client::add_reason_option(*record, options->remote);
+  record->callback([options] {
+    options->at_server = true;
+    options->act = [](const TokenCommand& given) {
+      return client::record_token_file(given.remote);
+    };
+  });
 }
 
 }  // namespace writ

@@ -11,7 +11,7 @@
 #include "events/proof/tiles.h"
 #include "projections/replay/changed_paths_check.h"
 #include "projections/replay/verify.h"
-#include "tools/client/kinds.h"
+#include "service/app/kinds.h"
 #include "tools/client/options.h"
 #include "tools/operate/checkpoint_file.h"
 #include "tools/operate/connect.h"

@@ -9,9 +9,11 @@
 #include "events/proof/event_proof.h"
 #include "events/proof/note.h"
 #include "projections/resources/table.h"
+#include "projections/settings/proposals.h"
 #include "projections/settings/table.h"
 #include "schema/json/protojson.h"
 #include "schema/resources/object_diff.h"
+#include "schema/settings/guard_diff.h"
 #include "schema/settings/leaf_diff.h"
 #include "schema/settings/scope.h"
 #include "schema/text/encoding.h"
@@ -49,6 +51,10 @@ std::optional<ProvenChanges> difference(const StreamName& stream, const std::str
   if (stream.value.starts_with(kResourceStreamPrefix))
     return leaf_changes(
         object_changes(read_stored(before, "the object before"), read_stored(after, "the object")));
+  if (stream.value.starts_with(kGuardStreamPrefix))
+    return diff_guards(parse_policy<guard::v1::Guard>(before),
+                       parse_policy<guard::v1::Guard>(after));
+  if (stream.value.starts_with(kProposalStreamPrefix)) return proposed_leaves(after);
   flyteidl2::settings::Settings settings[2];
   if (!stream.value.starts_with(kSettingsStreamPrefix) ||
       read_json(before, &settings[0], JsonMode::kStored).error ||
@@ -61,7 +67,7 @@ std::optional<ProvenChanges> difference(const StreamName& stream, const std::str
 /// it.
 void print_content(const Envelope& event, const EventProof& proof) {
   const std::string& payload = proof.content->payload;
-  const bool is_settings = event.stream.value.starts_with(kSettingsStreamPrefix);
+  const bool is_settings = !event.stream.value.starts_with(kResourceStreamPrefix);
   const auto changes = difference(event.stream,
                                   proof.before  ? proof.before->content.payload
                                   : is_settings ? "{}"
@@ -71,6 +77,7 @@ void print_content(const Envelope& event, const EventProof& proof) {
     std::cout << client::printable(payload) << "\n";
     return;
   }
+  if (event.stream.value.starts_with(kProposalStreamPrefix)) return client::print_changes(*changes);
   if (!proof.before && event.version.value > 1)
     std::cout << "all that was set after this change:\n";
   if (changes->empty()) std::cout << "(changed nothing)\n";
@@ -78,8 +85,9 @@ void print_content(const Envelope& event, const EventProof& proof) {
 }
 
 void print_subject(const StreamName& stream) {
-  if (stream.value.starts_with(kSettingsStreamPrefix)) {
-    const ScopeKey scope = parse_storage_key(stream.value.substr(kSettingsStreamPrefix.size()));
+  if (stream.value.starts_with(kSettingsStreamPrefix) ||
+      stream.value.starts_with(kGuardStreamPrefix)) {
+    const ScopeKey scope = parse_storage_key(stream.value.substr(stream.value.rfind('/') + 1));
     client::print_field("scope", client::scope_name(settings_key(scope, "")));
   } else if (stream.value.starts_with(kResourceStreamPrefix)) {
     client::print_field("resource", stream.value.substr(kResourceStreamPrefix.size()));
@@ -117,6 +125,9 @@ int verify_proof(const VerifyProofOptions& options) {
     client::print_field("type", event.type);
     client::print_field("actor", event.actor);
     client::print_field("reason", event.reason);
+    for (const char* name : {kProposalDetail, kProposerDetail, kApproversDetail, kEmergencyDetail,
+                             "principal", "credential"})
+      if (event.detail.contains(name)) client::print_field(name, event.detail.at(name));
     if (proof.content) print_content(event, proof);
     std::cout << "verified: event " << event.position.value << " is in the log "
               << client::printable(checkpoint.origin) << " of " << checkpoint.size.value

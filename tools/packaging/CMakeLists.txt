@@ -10,6 +10,22 @@ install(CODE "
   set(python [[${Python3_EXECUTABLE}]])")
 install(SCRIPT install_generated.cmake)
 
+# For find_package(Writ). writ_library adds the other libraries.
+set_target_properties(writ_client PROPERTIES EXPORT_NAME client INTERFACE_COMPILE_FEATURES cxx_std_20)
+set_target_properties(writ_program PROPERTIES EXPORT_NAME server)
+install(TARGETS writ_proto writ_migrations EXPORT Writ ARCHIVE DESTINATION lib/writ COMPONENT development)
+install(EXPORT Writ NAMESPACE Writ:: FILE WritTargets.cmake DESTINATION lib/cmake/Writ COMPONENT development)
+include(CMakePackageConfigHelpers)
+write_basic_package_version_file(WritConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
+install(FILES WritConfig.cmake dependencies.cmake ${CMAKE_CURRENT_BINARY_DIR}/WritConfigVersion.cmake
+  DESTINATION lib/cmake/Writ COMPONENT development)
+set(header_folders schema migrations events projections service tools)
+list(TRANSFORM header_folders PREPEND ${PROJECT_SOURCE_DIR}/)
+install(DIRECTORY ${header_folders} ${PROJECT_BINARY_DIR}/schema/generated/
+  DESTINATION include/writ COMPONENT development FILES_MATCHING PATTERN *.h)
+
+# The package leaves out the component `development`.
+set(CPACK_INSTALL_CMAKE_PROJECTS ${PROJECT_BINARY_DIR} writ Unspecified /)
 set(CPACK_GENERATOR DEB)
 set(CPACK_STRIP_FILES ON)
 set(CPACK_PACKAGE_CONTACT "Writ maintainers")

@@ -8,6 +8,7 @@ import http.client
 import json
 import os
 import re
+import socket
 import subprocess
 import sys
 import tempfile
@@ -24,13 +25,16 @@ ROOT = Path(__file__).resolve().parents[2]
 
 @contextlib.contextmanager
 def temporary_server(program: str) -> Iterator[http.client.HTTPConnection]:
-    """The server gets a certificate, because one metric exists only with TLS."""
+    """The server gets a certificate, and an idle mirror and webhook, because some metrics exist only with those."""
     environment = {name: value for name, value in os.environ.items() if not name.startswith(("PG", "WRIT_"))}
-    with tempfile.TemporaryDirectory() as folder:
+    with tempfile.TemporaryDirectory() as folder, socket.create_server(("127.0.0.1", 0)) as receiver:
+        url = f"http://127.0.0.1:{receiver.getsockname()[1]}"
+        webhooks = {"public_url": url, "webhooks": [{"name": "idle", "url": url, "format": "slack"}]}
+        Path(folder, "webhooks").write_text(json.dumps(webhooks), encoding="utf-8")
         subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
                         "-subj", "/CN=writ", "-keyout", "key", "-out", "cert"], cwd=folder, capture_output=True, check=True)
         command = [program, "serve", "--listen", "https://127.0.0.1:0", "--listen", "http://127.0.0.1:0",
-                   "--tls-cert", "cert", "--tls-key", "key"]
+                   "--tls-cert", "cert", "--tls-key", "key", "--webhooks", "webhooks", "--flyte-database-url", f"host={folder}"]
         with subprocess.Popen(command, cwd=folder, env=environment, stderr=subprocess.PIPE, text=True) as server:
             try:
                 assert server.stderr

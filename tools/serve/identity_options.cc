@@ -4,6 +4,7 @@
 #include <algorithm>
 
 #include "tools/operate/token.h"
+#include "tools/serve/oidc_options.h"
 #include "tools/terminal/option_checks.h"
 
 namespace writ {
@@ -40,6 +41,7 @@ void add_caller_options(CLI::App& command, CallerOptions& options) {
           ->check(must_parse(AddressRange::parse));
   header->needs(proxies);
   proxies->needs(header);
+  add_oidc_options(command, options.oidc);
   command
       .add_flag("--require-reason", options.require_reason,
                 "Refuse changes without a reason (header Writ-Reason)")
@@ -54,6 +56,7 @@ IdentityOptions identity_options(const CallerOptions& options,
   for (const std::string& proxy : options.trusted_proxies)
     identity.trusted_proxies.push_back(AddressRange::parse(proxy));
   identity.without_tokens = !has_trace_of_tokens(identity.token_file);
+  identity.oidc = options.oidc;
   return identity;
 }
 

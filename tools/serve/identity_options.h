@@ -15,6 +15,7 @@ struct CallerOptions {
   std::string actor_header;
   std::vector<std::string> trusted_proxies;
   bool require_reason = false;
+  OidcOptions oidc = {};
 };
 
 void add_caller_options(CLI::App& command, CallerOptions& options);

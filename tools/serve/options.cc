@@ -6,6 +6,8 @@
 
 #include "service/rpc/cors.h"
 #include "service/rpc/message_bytes.h"
+#include "tools/serve/consumer_options.h"
+#include "tools/serve/oidc_options.h"
 #include "tools/terminal/option_checks.h"
 
 namespace writ {
@@ -95,6 +97,23 @@ void add_check_option(CLI::App& command, ServeOptions& options) {
       ->default_str(std::to_string(options.check_pause.count()));
 }
 
+void add_availability_options(CLI::App& command, ServeOptions& options) {
+  command
+      .add_option_function<std::uint64_t>(
+          "--stale-reads",
+          [&options](const std::uint64_t& seconds) {
+            options.stale_reads = std::chrono::seconds(seconds);
+          },
+          "While the database is unavailable, serve cached settings up to this age, such as 15m, "
+          "and stay ready; at most 1w")
+      ->envname("WRIT_STALE_READS")
+      ->type_name("DURATION")
+      ->transform(must_be_seconds(0, 7 * 24 * 3600));
+  command.add_flag(
+      "--record-config", options.record_config,
+      "Record --limits and the verifier key in the log; servers with others then refuse to start");
+}
+
 void add_access_options(CLI::App& command, ServeOptions& options) {
   command
       .add_option_function<std::vector<std::string>>(
@@ -153,6 +172,10 @@ void add_access_options(CLI::App& command, ServeOptions& options) {
   command.add_flag("--apply-definitions", options.apply_definitions,
                    "Change definitions in the log that differ from the files");
   command
+      .add_flag("--revert-definitions", options.revert_definitions,
+                "With an external database, also go back to definitions that the log has replaced")
+      ->needs("--apply-definitions");
+  command
       .add_option("--definitions-reason", options.definitions_reason,
                   "Why definitions are new or changed, for the log: a person or a commit")
       ->type_name("TEXT")
@@ -202,6 +225,8 @@ void add_serve_options(CLI::App& command, ServeOptions& options) {
   add_access_options(command, options);
   add_limit_options(command, options);
   add_check_option(command, options);
+  add_availability_options(command, options);
+  add_consumer_options(command, options);
   add_database_options(command, options.database);
   command.footer(kServeNotes);
   command.callback([&command, &options] {
@@ -212,6 +237,9 @@ void add_serve_options(CLI::App& command, ServeOptions& options) {
 }
 
 std::string trouble_with(const ServeOptions& options) {
+  if (options.stale_reads.count() > 0 &&
+      (options.read_from == "table" || options.state_memory_bytes == 0))
+    return "--stale-reads needs the cache: leave out --read-from table and --state-memory-bytes 0";
   for (const ListenAddress& address : options.listen)
     if (address.tls.value_or(false) && options.certificate.chain.empty())
       return "--listen " + address.url() + " needs a certificate: --tls-cert and --tls-key";
@@ -223,6 +251,9 @@ std::string trouble_with(const ServeOptions& options) {
            "half of the memory";
   const IdentityOptions& identity = options.identity;
   if (std::string why = token_file_trouble(options.callers, identity); !why.empty()) return why;
+  if (std::string why = oidc_options_error(identity.oidc); !why.empty()) return why;
+  if (options.allow_anonymous && !identity.oidc.issuer.empty())
+    return "--allow-anonymous cannot be combined with --oidc-issuer; leave one out";
   if (identity.has_authentication()) {
     if (options.allow_anonymous)
       return "--allow-anonymous is for a server without tokens, and here is " +

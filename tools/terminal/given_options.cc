@@ -21,7 +21,22 @@ bool has_assignment(const CLI::App& command, std::string_view name) {
                              [&](const CLI::App* one) { return has_assignment(*one, name); });
 }
 
+void ignore_environment(CLI::App& command) {
+  for (CLI::Option* option : command.get_options()) option->envname("");
+  for (CLI::App* child : command.get_subcommands({})) ignore_environment(*child);
+}
+
 }  // namespace
+
+void confine_environment(CLI::App& program) {
+  for (CLI::App* command : program.get_subcommands({})) {
+    command->preparse_callback([&program, command](std::size_t) {
+      for (CLI::App* sibling : program.get_subcommands({}))
+        if (sibling != command && !sibling->parsed()) ignore_environment(*sibling);
+    });
+    confine_environment(*command);
+  }
+}
 
 void refuse_empty_values(CLI::App& program) {
   for (CLI::Option* option : program.get_options([](const CLI::Option*) { return true; })) {

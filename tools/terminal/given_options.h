@@ -11,6 +11,10 @@ namespace writ {
 /// as missing.
 void refuse_empty_values(CLI::App& program);
 
+/// Makes only the chosen command read the environment. CLI11 reads it for all, so a sibling that
+/// shares a variable would overwrite the value from the command line.
+void confine_environment(CLI::App& program);
+
 /// Why an argument `--name=` is refused: the parser would use the next argument as its value. ""
 /// when there is none.
 std::string empty_assignment(const CLI::App& program, int argc, const char* const* argv);

@@ -2,15 +2,17 @@
 
 import {SERVER} from './address.js';
 import {texts} from './texts.js';
+import {showWarnings} from './warnings.js';
 
 const REMEMBERED = 'writ-token';
 const JSON_TYPE = 'application/json';
 let token = sessionStorage.getItem(REMEMBERED) ?? '';
 
 export class ApiError extends Error {
-  constructor(code, message) {
+  constructor(code, message, details) {
     super(message);
     this.code = code;
+    this.details = details;
   }
 }
 
@@ -39,12 +41,12 @@ async function errorOf(response) {
   const body = await response.json().catch(() => null);
   if (!body && AWAY.includes(response.status)) return new ApiError('unreachable', texts.noAnswer);
   return new ApiError(typeof body?.code === 'string' ? body.code : CODES[response.status] ?? 'unknown',
-      body?.message ?? body?.reason ?? `${response.status} ${response.statusText}`);
+      body?.message ?? body?.reason ?? `${response.status} ${response.statusText}`, body?.details);
 }
 
 async function send(path, options) {
   try {
-    return await fetch(new URL(path, SERVER), options);
+    return showWarnings(path, await fetch(new URL(path, SERVER), options));
   } catch (error) {
     if (error.name === 'AbortError') throw error;
     throw new ApiError('unreachable', texts.noAnswer);
@@ -132,7 +134,6 @@ export const inclusionProof = (position, signal, size) => call(`${AUDIT}GetInclu
 
 // What to write, each `{key, settings, version}`; the version is 0 for a scope without a record.
 export const previewChange = (record, signal) => call(`${SCOPES}PreviewChange`, record, signal);
-export const writeSettings = ({key, settings, version}, reason) =>
-  call(SETTINGS + (version === '0' ? 'CreateSettings' : 'UpdateSettings'), {key, settings, ...(version !== '0' && {version})}, undefined, reason)
-      .then((answer) => answer.settingsRecord);
+export const applyChanges = (request, reason) => call('writ.guard.v1.GuardService/ApplyChanges', request, undefined, reason);
+export const writeSettings = (record, reason) => applyChanges({changes: [record]}, reason).then(({written}) => written?.[0] ?? record);
 export const revert = (request, reason) => call(`${AUDIT}Revert`, request, undefined, reason).then((answer) => answer.settingsRecord);

@@ -6,7 +6,7 @@ import {undoCommand} from './command_line.js';
 import {coded, fill, h} from './dom.js';
 import {goBackButton, takeBackButton} from './editing.js';
 import {compared, reversed} from './edits.js';
-import {commandBox, differences, resourceLink, scopeLink} from './parts.js';
+import {commandBox, differences, resourceLink, reviewMark, scopeLink} from './parts.js';
 import {proofText, proves} from './proof.js';
 import {texts} from './texts.js';
 import {absolute, moment} from './time.js';
@@ -17,7 +17,7 @@ export async function change(context, position) {
   const {signal, schema} = context;
   const one = await event(position, signal);
   const filter = {fromPosition: position, toPosition: position, ...(one.key && {key: one.key}), ...(one.resource && {resource: one.resource})};
-  const [page, levels] = await Promise.all([listChanges({filter, largeValues: true}, signal), one.key && levelsOf(one.key, signal)]);
+  const [page, levels] = await Promise.all([listChanges({filter, largeValues: true}, signal), one.type.startsWith('settings.') && levelsOf(one.key, signal)]);
   const [told = {}] = page.changes ?? [];
   const scope = one.key && scopeText(one.key);
   const place = one.key ? (params) => toScope(scope, params) : one.resource && ((params) => toResource(one.resource, params));
@@ -31,11 +31,11 @@ export async function change(context, position) {
         h('h1', {}, texts.change(position)),
         h('p', {class: 'lead'}, h('b', {}, one.actor), ', ', absolute(new Date(one.time)), ' (', moment(one.time), ')'),
         one.reason && h('blockquote', {}, one.reason)),
-    h('section', {class: 'card'}, differences(told, scope)),
+    h('section', {class: 'card'}, reviewMark(told), differences(told, scope)),
     place && h('p', {class: 'choices'}, h('a', {class: 'button', href: place({at: position})}, texts.asItWas),
         position > 1 && h('a', {class: 'button', href: place({at: String(position - 1)})}, texts.before),
         isThere && takeBackButton(context, told)),
-    one.type === 'resource.updated' && commandBox(texts.takeBackWith, undoCommand(position)),
+    ['resource.updated', 'guard.updated'].includes(one.type) && commandBox(texts.takeBackWith, undoCommand(position)),
     levels && !told.erased && levels.at(-1).version !== one.version && h('p', {class: 'choices'}, goBackButton(context, scope, one.version),
         h('span', {class: 'hint'}, fill(texts.goBackDrops, {scope: scopeLink(scope)}))),
     h('section', {class: 'card'}, proof, downloadButton(one, signal),
@@ -62,12 +62,12 @@ function downloadButton(one, signal) {
 }
 
 /** The previous event of the same scope or resource, for a proof that shows what changed; null if there is none, or its content was erased. */
-async function eventBefore({key, resource, position, payload, version}, signal) {
+async function eventBefore({key, resource, position, payload, version, type, stream}, signal) {
   if (version < 2 || payload === undefined) return null;
-  const filter = {toPosition: String(position - 1), ...(key ? {key} : {resource})};
+  const filter = {toPosition: String(position - 1), ...(key ? {key, type: type.replace(/\..*/, '.')} : {resource})};
   const {changes = []} = await listChanges({filter, pageSize: 1}, signal);
   const found = changes.length ? await event(changes[0].position, signal) : {};
-  return found.payload === undefined ? null : found;
+  return found.payload === undefined || found.stream !== stream ? null : found;
 }
 
 async function checkProof(one, element, signal) {

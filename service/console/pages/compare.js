@@ -14,12 +14,12 @@ const SUGGESTED = 500;
 const SIDES = ['left', 'right'];
 
 export async function compare(context) {
-  const {signal, params, at, schema} = context;
+  const {signal, params, at} = context;
   const sides = SIDES.map((side) => ({side, scope: scopeOf(params.get(side)), chosen: params.has(side),
     moment: params.get(`${side}_at`) ?? '', at: params.get(`${side}_at`) ? pointOf(params.get(`${side}_at`)) : at}));
   const ready = sides[1].chosen;
   const [{scopes = []}, ...found] = await Promise.all([listScopes({pageSize: SUGGESTED}, signal),
-    ...ready ? sides.map((one) => inEffectAt(one.scope, one.at, schema, signal)) : []]);
+    ...ready ? sides.map((one) => inEffectAt(one.scope, one.at, signal)) : []]);
   return {title: texts.compare, content: [
     h('h1', {}, texts.compare), form(sides, scopes), ready ? differences(sides, found, context) : suggestions(sides[0].scope)]};
 }

@@ -1,5 +1,6 @@
 // The frame of the console: finds the screen that the address names, and shows it.
 
+import {access} from './access.js';
 import {HOME, here, read, to} from './address.js';
 import {ApiError, hasToken, useToken, whoAmI} from './api.js';
 import {change} from './change.js';
@@ -7,18 +8,22 @@ import {changes} from './changes.js';
 import {compare} from './compare.js';
 import {h} from './dom.js';
 import {drafted, forgetDrafts, useDraftsOf} from './drafts.js';
+import {useRolesOf} from './guard_dialog.js';
 import {log} from './log.js';
 import {leaveNotice, notice} from './notice.js';
 import {overview} from './overview.js';
 import {useReader} from './parts.js';
+import {proposals} from './proposals.js';
 import {resources} from './resources.js';
 import {schema} from './schema.js';
 import {scope} from './scope.js';
 import {setting} from './setting.js';
+import {endSession, ssoLink, usesSso} from './sso.js';
 import {texts, language} from './texts.js';
 import {absolute, inUtc, moment, pointOf, showUtc} from './time.js';
+import {warningBanner} from './warnings.js';
 
-const SCREENS = {scope, setting, changes, change, compare, resources, log};
+const SCREENS = {access, scope, setting, changes, change, compare, proposals, resources, log};
 const RETRY_MS = 3000;
 
 const main = h('main', {id: 'main', tabindex: -1});
@@ -41,14 +46,14 @@ function frame() {
       h('header', {class: 'top'},
           h('a', {class: 'brand', href: HOME.pathname}, h('img', {src: new URL('icon.svg', HOME).pathname, alt: '', width: 24, height: 24}), texts.product),
           nav, h('button', {type: 'button', class: 'quiet', popovertarget: 'travel'}, texts.travel), travel, person),
-      main);
+      warningBanner, main);
 }
 
 function showNavigation(name) {
   const link = (path, text) =>
     h('a', {href: to(path), 'aria-current': (path || undefined) === name ? 'page' : null}, text);
   nav.replaceChildren(link('', texts.overview), link('changes', texts.changes), link('compare', texts.compare),
-      link('resources', texts.resources), link('log', texts.log));
+      link('proposals', texts.guard.title), link('resources', texts.resources), link('access', texts.access.title), link('log', texts.log));
 }
 
 function travelForm() {
@@ -76,7 +81,8 @@ function showPerson(known) {
   const anonymous = known.name === 'anonymous';
   const zone = h('input', {type: 'checkbox', checked: inUtc(), onchange: (event) => { showUtc(event.target.checked); show(); }});
   const lost = h('p', {class: 'hint'});
-  const signOut = () => {
+  const signOut = async () => {
+    if (usesSso(known) && !hasToken()) await endSession();
     forgetDrafts();
     signIn('');
   };
@@ -88,7 +94,7 @@ function showPerson(known) {
               : known.roles.map(({role, scopes}) => h('p', {}, texts.holds(role, scopes))),
           known.expires && h('p', {}, texts.expires(absolute(new Date(known.expires)))),
           h('label', {class: 'check'}, zone, texts.utc),
-          hasToken() && [h('button', {type: 'button', onclick: signOut}, texts.signOut), lost]));
+          (hasToken() || usesSso(known)) && [h('button', {type: 'button', onclick: signOut}, texts.signOut), lost]));
   person.lastChild.addEventListener('beforetoggle', () => { lost.textContent = drafted().length ? texts.signOutDiscards : ''; });
 }
 
@@ -115,10 +121,12 @@ function signIn(why) {
       h('p', {class: 'hint'}, texts.signInHelp), h('pre', {}, "writ token create --name me --role editor --scope '*'")));
   main.removeAttribute('aria-busy');
   secret.focus();
+  ssoLink().then((link) => link && secret.form.querySelector('#why').before(link));
 }
 
 function trouble(error, signal) {
   if (error.code === 'unauthenticated') return signIn(hasToken() ? error.message : '');
+  if (!me && error.code === 'permission_denied' && error.message.includes('has no role:')) return signIn(error.message);
   const away = error.code === 'unreachable' || error.code === 'unavailable';
   if (away) setTimeout(() => signal.aborted || show(), RETRY_MS);
   if (!(error instanceof ApiError)) console.error(error);
@@ -159,6 +167,7 @@ async function show(moved = false) {
     me = known;
     useDraftsOf(me.name);
     useReader(me);
+    useRolesOf(me);
     showPerson(me);
     const context = {signal, params, at: at && pointOf(at), schema: settings, me};
     const screen = name === undefined ? overview : Object.hasOwn(SCREENS, name) ? SCREENS[name] : nothingHere;

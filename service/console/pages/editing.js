@@ -9,6 +9,7 @@ import {reversed, saidAt} from './edits.js';
 import {notice} from './notice.js';
 import {nameOf, scopeLink} from './parts.js';
 import {planOfEdits, planOfRevert, planOfUndo} from './plans.js';
+import {bySetting, resolve} from './resolver.js';
 import {review} from './review.js';
 import {UNSET, brief, entryOf, isSame, leafOf, rulesOf, settingOf, valueIn, valueOf} from './schema.js';
 import {texts} from './texts.js';
@@ -76,7 +77,9 @@ export class Editing {
     const place = h('div', {class: 'control'});
     const close = () => place.replaceChildren(editorsButton(this.context, this.scope, texts.edit, () => open(true), {class: 'quiet edit', 'aria-label': texts.editSetting(setting.path)}));
     const make = async () => {
-      const [own, ...above] = (await this.levels()).map((settings) => valueIn(settings, setting)).reverse();
+      const [levels, [parent]] = await Promise.all([this.levels(), resolve([{scope: this.scope, inherited: true}], this.context.signal, setting.path)]);
+      const own = valueIn(levels.at(-1), setting);
+      const above = bySetting(parent.leaves).get(setting.path);
       const form = (setting.isMap ? mapForm : valueForm)(this, setting, own, above);
       const leave = () => {
         this.discard(setting);
@@ -246,17 +249,14 @@ const rulesText = (setting, {context: {schema}}) => setting.type !== 'string' ||
 const outcomesForm = (setting, content) => h('form', {class: 'editor', 'aria-label': texts.editSetting(setting.path)}, content, h('button', {hidden: true}));
 
 /** The value that would be in effect without the scope's own setting, for people. */
-function inheritedText({isMap}, above, chain) {
-  const level = above.findIndex((value) => value !== undefined);
-  if (level < 0) return '';
-  const value = isMap ? Object.assign({}, ...above.slice(0, above.includes(UNSET) ? above.indexOf(UNSET) : undefined).reverse()) : above[level];
-  return texts.inheritedFrom(brief(value), nameOf(chain.at(-2 - level)));
+function inheritedText(above) {
+  return above ? texts.inheritedFrom(brief(above.value), nameOf(above.from)) : '';
 }
 
 function valueForm(editing, setting, own, above) {
   const edit = draftOf(editing.scope).edits.get(setting.path);
   const said = edit ? edit.after : own;
-  const inherited = inheritedText(setting, above, chainOf(editing.scope));
+  const inherited = inheritedText(above);
   const field = inputOf(setting, typeof said === 'symbol' ? undefined : said);
   const value = () => (setting.type === 'bool' ? field.value === 'true' : setting.type === 'accelerator' ? {device: field.value.trim()}
       : setting.type === 'string' ? field.value : field.value.trim());
@@ -335,7 +335,7 @@ function mapForm(editing, setting, own, above) {
     editing.say(setting.path, own, name === 'unset' ? UNSET : undefined);
   };
   const said = whole ? whole.after : entries.size ? {} : own;
-  const form = outcomesForm(setting, [outcomes(setting, inheritedText(setting, above, chainOf(editing.scope)), said,
+  const form = outcomesForm(setting, [outcomes(setting, inheritedText(above), said,
       h('div', {}, list, h('button', {type: 'button', class: 'quiet', onclick: () => add().querySelector('input').focus()}, texts.addEntry)), choose),
   rulesText(setting, editing)]);
   form.fieldOf = (name, value) => {

@@ -11,7 +11,7 @@ export function stepsOf(changes, setting) {
   const steps = [];
   let value;
   for (const change of changes) {
-    const leaves = (change.leaves ?? []).filter(({path}) => leafOf(path) === setting.path);
+    const leaves = (change.leaves ?? []).filter(({path, aspect}) => !aspect && leafOf(path) === setting.path);
     if (!leaves.length) continue;
     const before = steps.length === 0 ? folded(undefined, leaves, 'before') : undefined;
     if (before !== undefined) steps.push({time: 0, value: value = before});
@@ -36,21 +36,6 @@ function folded(value, leaves, side) {
     value = Object.keys(entries).length ? entries : undefined;
   }
   return value;
-}
-
-/** The merged entries of several scopes; “explicitly nothing” removes the entries before it. */
-const merged = (values) => values.reduce((all, value) =>
-  value === undefined ? all : typeof value === 'object' && typeof all === 'object' ? {...all, ...value} : value);
-
-/** The value in effect over time; `levels` are the steps of each scope of a chain, broadest first. `merges`: it is a map. */
-export function effectiveSteps(levels, merges) {
-  const moments = levels.flatMap((steps, level) => steps.map((step) => ({...step, level}))).sort((a, b) => a.time - b.time || a.position - b.position);
-  const now = levels.map(() => undefined);
-  return moments.map((step) => {
-    now[step.level] = step.value;
-    const level = now.findLastIndex((value) => value !== undefined);
-    return {...step, value: level < 0 ? undefined : merges ? merged(now.slice(0, level + 1)) : now[level], level: Math.max(level, 0)};
-  });
 }
 
 /** Positions depend half on time and half on order, so that a busy hour is readable beside a quiet year. */
@@ -78,7 +63,7 @@ export function drawLanes(lanes, end) {
             const until = steps[i + 1]?.time ?? end;
             const from = place.get(step.time) ?? 0;
             const words = texts.segment(plain(step.value), step.time ? absolute(step.time) : texts.earlier, until === end ? texts.now : absolute(until));
-            const classes = `bar level-${step.level ?? level} ${step.value === UNSET ? 'is-unset' : ''}`;
+            const classes = `bar level-${step.level ?? level} ${step.value === UNSET ? 'is-unset' : ''} ${step.until ? 'is-exception' : ''}`;
             return h('li', {class: classes, vars: {'--from': `${from}%`, '--size': `${place.get(until) - from}%`}},
                 step.position ? h('a', {href: toChange(step.position), title: words, 'aria-label': words}, plain(step.value))
                     : h('span', {title: words}, plain(step.value)));

@@ -4,6 +4,7 @@ import {chainOf, remember, scopeText, to, toSetting} from './address.js';
 import {listChanges, nullFor} from './api.js';
 import {h} from './dom.js';
 import {leftDrafts, newScope} from './editing.js';
+import {stateOf} from './guards.js';
 import {changeRow, changeTable, chip, copyButton, heldBy, lastName, levelOf, mayRead, nameOf, reachOf, scopeLink} from './parts.js';
 import {plain} from './schema.js';
 import {Scopes, positionOf} from './scopes.js';
@@ -35,7 +36,7 @@ export async function overview({signal, params, at, schema, me}) {
   const adds = !at && held.some((scope) => !scope.includes('/'));
   const matrix = new Matrix(scopes, schema, params, [state, adds && newScope()], signal);
   await matrix.loadOpen();
-  matrix.draw();
+  await matrix.draw();
   const list = await newest;
   follow?.((change) => {
     matrix.changed(change);
@@ -105,7 +106,8 @@ class Matrix {
   }
 
   /** Draws, and leaves the cursor in its cell. */
-  drawAround() {
+  async drawAround() {
+    await this.resolveRows();
     const cell = this.table.contains(document.activeElement) && document.activeElement.closest('td, th');
     const scope = cell && cell.parentElement.querySelector('[data-scope]')?.dataset.scope;
     this.draw();
@@ -201,7 +203,19 @@ class Matrix {
     return rows;
   }
 
-  draw(focused) {
+  /** Loads the effective values of the rows, which may change meanwhile. */
+  async resolveRows() {
+    for (let missing; (missing = this.unresolved()).length && !this.signal.aborted;)
+      await this.scopes.resolve(missing, this.signal).catch((error) => this.signal.aborted || Promise.reject(error));
+  }
+
+  unresolved() {
+    return this.scopes.unresolved(this.rows().map(({scope}) => scope));
+  }
+
+  async draw(focused) {
+    while (this.unresolved().length && !this.signal.aborted) await this.resolveRows();
+    if (this.signal.aborted) return;
     const rows = this.rows();
     const used = this.scopes.used();
     // Whole groups, so that a ceiling that nobody has yet is at hand beside the others.
@@ -232,7 +246,7 @@ class Matrix {
 
   /** The row of a scope: the old one, unless its content has changed. */
   drawnRow(scope, settings, before) {
-    const shows = [this.open.has(scope), this.text !== '', ...chainOf(scope).map((level) => this.scopes.known.get(level))];
+    const shows = [this.open.has(scope), this.text !== '', this.scopes.resolved.get(scope), ...chainOf(scope).map((level) => this.scopes.known.get(level))];
     const row = before?.shows.every((one, i) => one === shows[i]) ? before.row : this.row(scope, settings);
     this.drawn.set(scope, {shows, row});
     return row;
@@ -262,9 +276,11 @@ class Matrix {
           h('a', {class: 'blank', href: toSetting(path, scope, {edit: !this.past && 'yes'}), tabindex: -1, 'aria-label': name, title: name}));
     }
     const {value, from} = found;
-    const label = texts.cell(scope, path, plain(value), from);
+    const state = stateOf(found.constraint);
+    const label = texts.cell(scope, path, plain(value), from) + (state ? ` (${texts.guard.states[state]})` : '');
     return h('td', {role: 'gridcell', class: starts && 'starts'},
-        chip(value, from, scope, mayRead(scope) ? {href: toSetting(path, scope), tabindex: -1, 'aria-label': label, title: label} : {title: label}));
+        chip(value, from, scope, mayRead(scope) ? {href: toSetting(path, scope), tabindex: -1, 'aria-label': label, title: label} : {title: label}),
+        state && h('span', {class: `badge is-${state}`}, texts.guard.states[state]));
   }
 
   moreRow({more, level, load}, columns) {

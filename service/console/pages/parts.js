@@ -1,6 +1,6 @@
 // What several screens show: scopes, values with their origin, changes.
 
-import {chainOf, go, scopeKey, scopeText, toChange, toResource, toScope, toSetting} from './address.js';
+import {chainOf, go, scopeKey, scopeText, to, toChange, toResource, toScope, toSetting} from './address.js';
 import {fill, h} from './dom.js';
 import {UNSET, leafOf, plain, valueOf} from './schema.js';
 import {texts} from './texts.js';
@@ -50,17 +50,20 @@ export function chip(value, from, scope, properties = {}) {
 
 /** A value that was added or removed. */
 const side = (tag, value) => value === undefined ? null
-    : h(tag, {}, plain(value), value === UNSET && h('span', {class: 'aside'}, ` ${texts.unset}`));
+    : h(tag, {}, value?.device && Object.keys(value).length > 1 ? JSON.stringify(value) : plain(value), value === UNSET && h('span', {class: 'aside'}, ` ${texts.unset}`));
 
 /** The effect of a change on each setting, each with an `aside`. A map as a whole is left out if its entries are listed. */
 export function differences({leaves = [], erased, type}, scope, aside = () => null) {
   if (erased) return h('p', {class: 'hint'}, texts.erased);
-  const told = leaves.filter(({path}) => !leaves.some((other) => other.path.startsWith(`${path}[`)));
+  const told = leaves.filter(({path, aspect, before, after}) => aspect || !type && [before, after].some((one) => valueOf(one) === UNSET)
+      || !leaves.some((other) => other.path.startsWith(`${path}[`)));
   if (!told.length) return h('p', {class: 'hint'}, type?.startsWith('settings.') ? texts.noLeaves : type);
-  return h('ul', {class: 'differences'}, told.map(({path, before, after}, i) => h('li', {},
-      scope === undefined ? h('code', {}, path) : h('a', {class: 'path', href: toSetting(leafOf(path), scope)}, path), ' ',
+  return h('ul', {class: 'differences'}, told.map(({path, before, after, aspect, key}, i) => h('li', {},
+      key && [scopeLink(scopeText(key)), ' '], aspect && [h('span', {class: `badge is-${aspect}`}, texts.guard.aspects[aspect] ?? aspect), ' '],
+      scope === undefined || key || aspect && !['lock', 'exception'].includes(aspect) ? h('code', {}, path) : h('a', {class: 'path', href: toSetting(leafOf(path), scope)}, path), ' ',
       side('del', valueOf(before)), before && after && h('span', {class: 'arrow', 'aria-hidden': 'true'}, ' → '),
-      side('ins', valueOf(after)), aside(told[i]))));
+      side('ins', valueOf(after)),
+      after?.expires && h('span', {class: 'aside'}, ' ', fill(texts.guard.until, {time: absolute(new Date(after.expires))})), aside(told[i]))));
 }
 
 /** The first of many differences, and a button for the rest. On paper they are all there. */
@@ -73,9 +76,18 @@ function folded(list) {
 }
 
 /** Who, when and why, of a change or an origin. */
-export const blamed = ({actor, time, reason, position}) => h('span', {class: 'blamed'},
-    fill(texts.byWhen, {who: h('b', {}, actor), when: h('a', {href: toChange(position)}, moment(time))}),
+export const blamed = ({actor, time, reason, position, proposer, approvers}) => h('span', {class: 'blamed'},
+    fill(texts.byWhen, {who: h('b', {}, proposer ? `${proposer} (${texts.guard.approvedBy(approvers)})` : actor), when: h('a', {href: toChange(position)}, moment(time))}),
     reason && h('q', {}, reason));
+
+/** Tells a proposal from a change, and says how a change was approved, if it was. */
+export function reviewMark({type, position, detail = {}}) {
+  const number = type === 'proposal.opened' ? position : detail.proposal;
+  const event = texts.guard.events[detail.emergency ? 'emergency' : type];
+  return (number || event) && h('p', {class: 'hint'}, event && h('span', {class: `badge ${detail.emergency ? 'is-capped' : ''}`}, event), ' ',
+      number && h('a', {href: to(`proposals/${number}`)}, texts.guard.proposal(number)),
+      detail.approvers && `: ${detail.proposer}, ${texts.guard.approvedBy(detail.approvers)}`);
+}
 
 /** Changes as rows of a table, which prints as a report. */
 export const changeRow = (change, properties = {}) => {
@@ -84,8 +96,8 @@ export const changeRow = (change, properties = {}) => {
       h('td', {class: 'when'}, h('a', {href: toChange(change.position)}, moment(change.time)),
           h('span', {class: 'exact'}, absolute(new Date(change.time))), h('span', {class: 'position'}, texts.position(change.position))),
       h('td', {class: 'who'}, change.actor),
-      h('td', {class: 'where'}, change.key ? scopeLink(scope) : change.resource ? resourceLink(change.resource) : texts.ofLog),
-      h('td', {class: 'what'}, folded(differences(change, scope)), change.reason && h('q', {}, change.reason)));
+      h('td', {class: 'where'}, change.key ? scopeLink(scope) : change.resource ? resourceLink(change.resource) : /^(role|token)\./.test(change.type) ? texts.access.title : texts.ofLog),
+      h('td', {class: 'what'}, reviewMark(change), (change.leaves || !change.type.startsWith('proposal.')) && folded(differences(change, scope)), change.reason && h('q', {}, change.reason)));
 };
 
 export const changeTable = (rows, caption) => h('table', {class: 'changes'},

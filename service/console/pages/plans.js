@@ -29,6 +29,12 @@ export function planOfEdits(scope, draft, schema, keep = () => {}) {
       keep({reason: '', edits: new Map()});
       return record;
     },
+    /** Drops the edit of one path, or all edits, once they are proposed. */
+    drop(path) {
+      if (path) draft.edits.delete(path);
+      else draft.edits.clear();
+      keep(draft);
+    },
     /** Accepts their value, or overwrites it on purpose. */
     settle({path, now, after}, isMine) {
       if (isMine) draft.edits.set(path, {before: now, after});
@@ -63,6 +69,7 @@ export function planOfRevert(scope, toVersion, schema) {
       return {version, settings, conflicts: [], isDone: schema.settings.every((one) => isSame(valueIn(now, one), valueIn(settings, one)))};
     },
     write: ({version}, reason) => revert({key, toVersion, version}, reason),
+    drop() {},
     explain() {},
     command: (reason) => revertCommand(scope, toVersion, reason),
   };

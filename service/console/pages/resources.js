@@ -10,6 +10,7 @@ import {texts} from './texts.js';
 import {pathOf, typesOf} from './types.js';
 
 const PAGE = 100;
+const BUILT_IN = ['apiextensions.k8s.io', 'coordination.k8s.io', 'events.k8s.io', 'writ.dev'];
 const TABLE = 'application/json;as=Table;v=v1;g=meta.k8s.io';
 
 export function resources(context, type, ...name) {
@@ -18,7 +19,7 @@ export function resources(context, type, ...name) {
 }
 
 async function types({signal}) {
-  const {groups} = await get('apis', signal);
+  const groups = (await get('apis', signal)).groups.filter(({name}) => !BUILT_IN.includes(name));
   const all = await Promise.all(groups.flatMap(({versions}) => versions.map(({groupVersion}) => typesOf(groupVersion, signal))));
   return {title: texts.resources, content: groups.length ? [
     h('div', {class: 'title'}, h('h1', {}, texts.resources), h('p', {class: 'lead'}, texts.resourcesText)),

@@ -3,6 +3,7 @@
 import {refresh, remember, scopeKey, scopeText} from './address.js';
 import {listChanges, nullFor, previewChange, revert, writeSettings} from './api.js';
 import {fill, h} from './dom.js';
+import {approvalFields, askForException, submitChange} from './guard_dialog.js';
 import {notice} from './notice.js';
 import {blamed, commandBox, differences, levelOf, nameOf} from './parts.js';
 import {plain, schema, valueOf} from './schema.js';
@@ -20,6 +21,14 @@ export async function review(plan, signal) {
     const saved = await agreed(plan, dialog, signal);
     dialog.close();
     if (saved) told(plan.scope, saved);
+  } catch (error) {
+    const {path, requested} = error.details?.find(({type}) => type === 'writ.guard.v1.RefusedChange')?.debug ?? {};
+    if (!requested || requested.omittedBytes) throw error;
+    dialog.close();
+    if (await askForException(plan.scope, path, signal, {value: valueOf(requested), message: error.message})) {
+      plan.drop(path);
+      refresh();
+    }
   } finally {
     dialog.remove();
   }
@@ -51,6 +60,11 @@ async function agreed(plan, dialog, signal) {
       const answer = await ask(dialog, summaryForm(plan, preview, groups.filter(({rules}) => rules?.upperBoundOf), trouble));
       if (!answer) return null;
       reason = answer.get('reason').trim();
+      if (preview.blocked) {
+        await submitChange({key: scopeKey(plan.scope), settings: state.settings, version: state.version}, answer, true);
+        plan.drop();
+        return null;
+      }
     }
     try {
       return await plan.write(state, reason);
@@ -81,7 +95,8 @@ const title = (text, scope) => h('h2', {id: 'review'}, fill(text, {scope: place(
 const place = (scope) => h('span', {class: `scope level-${levelOf(scope)}`}, nameOf(scope));
 
 /** `ceilings`: groups of settings that bound others. */
-function summaryForm({scope, reason, explain, command}, {written = [], inEffect = [], needsReason}, ceilings, trouble) {
+function summaryForm({scope, reason, explain, command}, {written = [], inEffect = [], needsReason, blocked}, ceilings, trouble) {
+  needsReason ||= Boolean(blocked);
   const effects = new Map(inEffect.map((leaf) => [leaf.change.path, leaf]));
   const others = new Set(inEffect.map(({following, keeping}) => JSON.stringify([following, keeping])));
   // Compare the settings in effect, also where the scope inherits again.
@@ -108,8 +123,8 @@ function summaryForm({scope, reason, explain, command}, {written = [], inEffect 
   return [title(texts.reviewOf, scope), trouble && h('p', {class: 'wrong', role: 'alert'}, trouble),
     h('div', {}, differences({leaves, type: 'settings.'}, undefined, aside), others.size === 1 && elsewhere(inEffect[0])),
     h('div', {class: 'field'}, h('label', {for: 'reason'}, needsReason ? texts.reason : texts.reasonOptional), why, h('p', {class: 'hint', id: 'reason-use'}, texts.reasonUse)),
-    line,
-    buttons(texts.save)];
+    blocked ? approvalFields(scope, blocked) : line,
+    buttons(blocked ? texts.guard.propose : texts.save)];
 }
 
 /**
@@ -136,7 +151,7 @@ function placesOf({count, first = []}) {
 
 async function conflictForm(scope, conflicts, signal) {
   const changes = await Promise.all(conflicts.map(({path}) =>
-    listChanges({filter: {key: scopeKey(scope), path}, pageSize: 1}, signal).then((page) => page.changes?.[0], nullFor('permission_denied'))));
+    listChanges({filter: {key: scopeKey(scope), path, type: 'settings.'}, pageSize: 1}, signal).then((page) => page.changes?.[0], nullFor('permission_denied'))));
   const choice = (i, value, name, said, about) => h('label', {class: 'choice'}, h('input', {type: 'radio', name: `conflict-${i}`, value, required: true}),
       h('span', {}, name, ': ', h('ins', {}, plain(said) || texts.inherits)), about);
   return [title(texts.conflictsAt, scope), h('p', {}, texts.conflictsText),

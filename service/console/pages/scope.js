@@ -5,6 +5,7 @@ import {scopeKey, scopeText, to, toScope, toSetting} from './address.js';
 import {listChanges, listScopes, nullFor, similarScope} from './api.js';
 import {fill, h} from './dom.js';
 import {Editing, goBackButton} from './editing.js';
+import {guardNotes, protectionBar} from './guards.js';
 import {inEffectAt} from './in_effect.js';
 import {blamed, changeRow, changeTable, chip, crumbs, nameOf, scopeLink} from './parts.js';
 import {entryOf, leafOf, settingOf} from './schema.js';
@@ -19,18 +20,21 @@ export async function scope(context, ...parts) {
   const name = parts.join('/');
   const editing = new Editing(name, context);
   const key = scopeKey(name);
-  const [{leaves, audited, leftOut}, page, below] = await Promise.all([
-    inEffectAt(name, at, schema, signal),
+  const [{leaves, audited, leftOut, ...protection}, page, below] = await Promise.all([
+    inEffectAt(name, at, signal),
     listChanges({filter: {key, ...untilOf(at)}, pageSize: NEWEST}, signal).catch(nullFor('permission_denied')),
     parts.length === 1 && !at ? listScopes({key, pageSize: PROJECTS + 1}, signal) : null,
   ]);
-  const version = page?.changes?.[0]?.version;
+  // Events of guards and proposals have no version.
+  const version = page?.changes && (page.changes.find((one) => one.version)
+      ?? (await listChanges({filter: {key, type: 'settings.', ...untilOf(at)}, pageSize: 1}, signal)).changes?.[0])?.version;
   const meant = page && !version && !at ? (await similarScope(key, signal)).similar : null;
   return {title: nameOf(name), content: [
     h('div', {class: 'heading'}, crumbs(name), h('p', {class: 'hint'}, version ? texts.versionOf(version) : page && texts.neverChanged),
         at && version && goBackButton(context, name, version),
         h('a', {href: to('compare', at ? {at: '', left: name, left_at: at.position ?? at.time, right: name} : {left: name})}, at ? texts.compareNow : texts.compare)),
     meant && h('p', {class: 'card'}, fill(texts.meant, {scope: scopeLink(scopeText(meant))})),
+    protectionBar(context, name, protection),
     !audited && h('p', {class: 'hint'}, texts.noHistory),
     inEffect(name, leaves, schema, audited, editing),
     leftOut && h('p', {class: 'hint'}, texts.leftOut(leftOut.map(nameOf))),
@@ -68,15 +72,15 @@ function inEffect(scope, leaves, schema, audited, editing) {
           h('ul', {}, absent.map((setting) => h('li', {}, h('a', {href: toSetting(setting.path, scope), class: 'path'}, setting.path), editing.control(setting), h('span', {class: 'help'}, setting.help))))));
 }
 
-function row(scope, {path, setting, value, from, origin, hidden}, audited, editing) {
+function row(scope, {path, setting, value, from, origin, hidden, constraint}, audited, editing) {
   const entry = entryOf(path);
   return h('tr', {},
       h('th', {scope: 'row'}, h('a', {class: 'path', href: toSetting(setting.path, scope)}, entry ?? setting.name),
           entry === null && h('span', {class: 'help'}, setting.help)),
-      h('td', {}, chip(value, from, scope), setting.isMap ? entry !== null && editing.entryControl(setting, entry, value) : editing.control(setting), hidden.toReversed().map((one) => h('span', {class: 'hidden'},
+      h('td', {}, chip(value, from, scope), setting.isMap ? entry !== null && editing.entryControl(setting, entry, value) : editing.control(setting), guardNotes(scope, constraint), hidden.toReversed().map((one) => h('span', {class: 'hidden'},
           fill(texts.hides, {value: h('b', {}, chip(one.value, one.from, scope)), scope: scopeLink(one.from)})))),
       h('td', {'data-column': texts.comesFrom}, from === scope ? texts.here : scopeLink(from)),
-      audited && h('td', {}, blamed(origin)));
+      audited && h('td', {}, origin && blamed(origin)));
 }
 
 function projects(domain, {scopes = [], nextCursor}) {

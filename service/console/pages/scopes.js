@@ -1,10 +1,10 @@
-// The scopes and their own settings, loaded as needed. The settings in effect are computed from
-// them.
+// The scopes and their own settings, loaded as needed. The server resolves the ones that are shown.
 
-import {levelsOf, listScopes, settingsAt} from './api.js';
 import {chainOf, scopeKey, scopeText} from './address.js';
-import {reachOf} from './parts.js';
-import {UNSET, valueIn} from './schema.js';
+import {levelsOf, listScopes, settingsAt} from './api.js';
+import {mayRead, reachOf} from './parts.js';
+import {bySetting, resolve} from './resolver.js';
+import {valueIn} from './schema.js';
 
 /** `region-9` comes before `region-10`. */
 export const byName = new Intl.Collator('en', {numeric: true});
@@ -26,6 +26,8 @@ export class Scopes {
     /** The scopes directly below one. */
     this.below = new Map();
     this.sorted = new Map();
+    /** By scope: a Map of path to effective value. */
+    this.resolved = new Map();
     /** Cursors of incomplete lists, by domain; `null` once a list is complete. */
     this.cursors = new Map();
   }
@@ -83,6 +85,7 @@ export class Scopes {
       page.scopes?.forEach((one) => this.add(one));
     }
     this.add((await levelsOf(scopeKey(scope), signal)).at(-1));
+    this.resolved = new Map([...this.resolved].filter(([other]) => !chainOf(other).includes(scope)));
   }
 
   /** Everything, page by page; `loaded` is called after each. */
@@ -117,16 +120,22 @@ export class Scopes {
     return this.sorted.get(parent);
   }
 
-  /** The value in effect: `{value, from}`, undefined when no scope sets it. `from` is the scope that sets it. */
+  /** Those of `scopes` that `resolve` has yet to load. */
+  unresolved(scopes) {
+    return scopes.filter((scope) => scope !== undefined && mayRead(scope) && !this.resolved.has(scope));
+  }
+
+  async resolve(scopes, signal) {
+    const {resolved, position} = this;  // `reload` replaces the Map, which drops a response from before it
+    const responses = await resolve(scopes.map((scope) => ({scope, at: position && {position}})), signal);
+    responses.forEach(({leaves}, i) => resolved.set(scopes[i], bySetting(leaves)));
+  }
+
+  /** The value in effect: `{value, from, constraint}`, or undefined. Of a scope above the reader's own, only what it sets itself. */
   effective(scope, path) {
-    let found;
-    for (const level of chainOf(scope)) {
-      const value = this.known.get(level)?.said.get(path);
-      if (value === undefined) continue;
-      const merges = found && isEntries(value) && isEntries(found.value) && this.schema.byPath.get(path).isMap;
-      found = {value: merges ? {...found.value, ...value} : value, from: level};
-    }
-    return found;
+    if (mayRead(scope)) return this.resolved.get(scope).get(path);
+    const value = this.known.get(scope)?.said.get(path);
+    return value === undefined ? undefined : {value, from: scope};
   }
 
   /** Whether what a scope had in effect is unknown, because a part was erased. */
@@ -141,5 +150,3 @@ export class Scopes {
     return paths;
   }
 }
-
-const isEntries = (value) => typeof value === 'object' && value !== UNSET;

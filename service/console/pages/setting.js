@@ -4,13 +4,15 @@ import {chainOf, remember, scopeKey, scopeText, toSetting} from './address.js';
 import {listChanges, listScopes, nullFor} from './api.js';
 import {fill, h} from './dom.js';
 import {Editing, backButton} from './editing.js';
+import {guardButtons, guardNotes} from './guards.js';
 import {inEffectAt} from './in_effect.js';
-import {drawLanes, effectiveSteps, stepsOf} from './lanes.js';
+import {drawLanes, stepsOf} from './lanes.js';
 import {blamed, chip, heldBy, levelOf, reachOf, scopeLink} from './parts.js';
 import {UNSET, entryOf, rulesOf, valueIn} from './schema.js';
 import {byName, positionOf} from './scopes.js';
 import {texts} from './texts.js';
 import {untilOf} from './time.js';
+import {resolvedLanes} from './timeline.js';
 
 const MOST = 500;  // changes
 const SETTERS = 50;
@@ -24,11 +26,11 @@ export async function setting(context, path) {
   const until = untilOf(at);
   const [reason, history] = await Promise.all([
     scope !== null && why(found, scope, context),
-    changesOf(found, {...reachOf(me), ...until}, signal),
+    changesOf(found, {...reachOf(me), ...until, type: 'settings.'}, signal),
   ]);
   const end = at?.time ? Date.parse(at.time) : Date.now();
   const editing = scope !== null && new Editing(scope, context);
-  if (editing && !at) reason.append(h('div', {class: 'row acts'}, editing.control(found), reason.back));
+  if (editing && !at) reason.append(h('div', {class: 'row acts'}, editing.control(found), reason.back, reason.guards));
   const content = [
     h('div', {class: 'title'}, found.group && h('p', {class: 'over'}, schema.groups.find(({path: group}) => group === found.group).help), h('h1', {}, h('code', {}, path)), h('p', {class: 'lead'}, found.help),
         h('ul', {class: 'rules'}, rulesOf(found, schema).map((rule) => h('li', {}, rule)))),
@@ -52,32 +54,36 @@ async function changesOf({path}, filter, signal) {
 
 /** One sentence that answers the question, and what is hidden. */
 async function why(found, scope, context) {
-  const {at, schema, signal} = context;
-  const {leaves} = await inEffectAt(scope, at, schema, signal, found.path);
+  const {at, signal} = context;
+  const {leaves} = await inEffectAt(scope, at, signal, found.path);
   const whole = leaves.filter(({path}) => entryOf(path) !== null);
   const told = whole.length ? whole : leaves;
   if (!told.length) return h('section', {class: 'card why'}, h('p', {class: 'answer'}, fill(texts.whyNothing, {scope: scopeLink(scope)})));
   // Entries of a map that came with one change are told together.
-  const cause = ({origin, from}) => origin?.position ?? from;
+  const cause = ({origin, from, path, constraint}) => (constraint ? path : origin?.position ?? from);
   const reasons = new Map(told.map((one) => [cause(one), told.filter((leaf) => cause(leaf) === cause(one))]));
   const card = h('section', {class: 'card why'}, [...reasons.values()].map((some) => {
-    const [{from, origin}] = some;
+    const [{from, origin, constraint, lockOrigin}] = some;
+    const [exception, lock] = guardNotes(scope, constraint);
     return h('div', {class: 'reason'},
-        h('p', {class: 'answer'}, sentence(scope, from, some.map(({path, value}) => [entryOf(path), value]))),
+        h('p', {class: 'answer'}, sentence(scope, from, some.map(({path, value}) => [entryOf(path), value]), exception)),
+        exception && h('p', {}, exception),
         origin && h('p', {}, blamed(origin)),
+        lock && h('p', {class: 'hint'}, lock, lockOrigin && [': ', blamed(lockOrigin)]),
         some.flatMap(({hidden}) => hidden.toReversed()).map((one) => h('p', {class: 'hint'},
             fill(texts.alsoHides, {value: h('b', {}, chip(one.value, one.from, scope)), scope: scopeLink(one.from)}),
             one.origin && [': ', blamed(one.origin)])));
   }));
-  if (told.length === 1 && told[0].origin && !at) card.back = await backButton(context, told[0].from, told[0]);
+  card.guards = await guardButtons(context, scope, leaves);
+  if (told.length === 1 && told[0].origin && !told[0].constraint?.exception && !at) card.back = await backButton(context, told[0].from, told[0]);
   return card;
 }
 
 /** `values`: each with the name of its entry, which is null for what is no map. */
-function sentence(scope, from, values) {
+function sentence(scope, from, values, exception) {
   const parts = {scope: scopeLink(scope), from: scopeLink(from),
     value: values.map(([entry, value], i) => [i > 0 && ', ', entry !== null && h('code', {}, `${entry}=`), chip(value, from, scope)])};
-  const text = values[0][1] === UNSET ? texts.whyUnset : from === scope ? texts.whyOwn : texts.why;
+  const text = exception ? texts.guard.whyException : values[0][1] === UNSET ? texts.whyUnset : from === scope ? texts.whyOwn : texts.why;
   return fill(text, parts);
 }
 
@@ -88,8 +94,8 @@ async function overTime(found, scope, history, until, end, signal) {
     const changes = await Promise.all(chain.map((level) => changesOf(found, {...until, key: scopeKey(level)}, signal)));
     const levels = changes.map((some) => stepsOf(some ?? [], found));
     lanes = chain.map((level, i) => ({label: scopeLink(level), level: i, steps: levels[i], note: !changes[i] && texts.noHistory}));
-    // If a broader scope is unknown, its value may have been in effect.
-    if (!changes.includes(null)) lanes.push({label: texts.inEffect, strong: true, steps: effectiveSteps(levels, found.isMap)});
+    const last = until.toPosition ? Math.max(...changes.flat().map((one) => Date.parse(one?.time) || 0)) : end;
+    lanes.push(...await resolvedLanes(scope, found.path, changes, last, signal));
   } else {
     const scopes = byScope(history);
     isPart = scopes.length > MOST_LANES || history.length === MOST;
@@ -120,7 +126,7 @@ async function everyScope(found, history, chosen, {at, me, signal}) {
   const position = await positionOf(at, me, signal);
   const last = new Map(history?.map((change) => [scopeText(change.key), change]));
   const lastOf = async (scope) => last.get(scope)
-      ?? (await listChanges({filter: {key: scopeKey(scope), path: found.path, ...untilOf(at)}, pageSize: 1}, signal)).changes?.[0];
+      ?? (await listChanges({filter: {key: scopeKey(scope), path: found.path, type: 'settings.', ...untilOf(at)}, pageSize: 1}, signal)).changes?.[0];
   const body = h('tbody');
   let cursor;
   const load = async () => {

@@ -1,15 +1,14 @@
 // Keeps a note for each task, and removes it before the task goes. It uses parts that the example
-// for users leaves out: leader election, owners, finalizers, a cache of untyped objects, and
-// events, which Writ does not keep.
+// for users leaves out: leader election, adoption, finalizers, a cache of untyped objects, and both
+// event recorders. Nothing in it is specific to Writ.
 package main
 
 import (
 	"context"
-	"os"
 
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
-	"k8s.io/client-go/rest"
 	"k8s.io/client-go/tools/events"
+	"k8s.io/client-go/tools/record"
 	"k8s.io/klog/v2"
 	ctrl "sigs.k8s.io/controller-runtime"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -25,6 +24,7 @@ const (
 type keeper struct {
 	client.Client
 	events events.EventRecorder
+	legacy record.EventRecorder
 }
 
 func newObject(kind string) *unstructured.Unstructured {
@@ -55,6 +55,7 @@ func (k keeper) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Resul
 		return controllerutil.SetControllerReference(task, note, k.Scheme())
 	})
 	k.events.Eventf(task, note, "Normal", "Kept", "Keep", "the task has its note")
+	k.legacy.Event(task, "Normal", "Seen", "the task was reconciled")
 	return ctrl.Result{}, err
 }
 
@@ -66,16 +67,16 @@ func check(err error) {
 
 func main() {
 	ctrl.SetLogger(klog.Background())
-	config := &rest.Config{Host: os.Getenv("WRIT_URL"), QPS: -1, ContentConfig: rest.ContentConfig{ContentType: "application/json"}}
-	manager, err := ctrl.NewManager(config, ctrl.Options{
-		Metrics:                 server.Options{BindAddress: "0"},
-		Client:                  client.Options{Cache: &client.CacheOptions{Unstructured: true}},
-		LeaderElection:          true,
-		LeaderElectionID:        "keeper",
-		LeaderElectionNamespace: "v1:kept",
+	manager, err := ctrl.NewManager(ctrl.GetConfigOrDie(), ctrl.Options{
+		Metrics:                       server.Options{BindAddress: "0"},
+		Client:                        client.Options{Cache: &client.CacheOptions{Unstructured: true}},
+		LeaderElection:                true,
+		LeaderElectionID:              "keeper",
+		LeaderElectionNamespace:       "v1:kept",
+		LeaderElectionReleaseOnCancel: true,
 	})
 	check(err)
 	check(ctrl.NewControllerManagedBy(manager).For(newObject("Task")).Owns(newObject("Note")).
-		Complete(keeper{manager.GetClient(), manager.GetEventRecorder("keeper")}))
+		Complete(keeper{manager.GetClient(), manager.GetEventRecorder("keeper"), manager.GetEventRecorderFor("keeper")}))
 	check(manager.Start(ctrl.SetupSignalHandler()))
 }

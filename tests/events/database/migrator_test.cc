@@ -5,7 +5,7 @@
 #include <utility>
 
 #include "events/database/connection.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "events/random.h"
 #include "migrations/migrations.h"
 #include "schema/text/hex.h"

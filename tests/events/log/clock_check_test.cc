@@ -1,4 +1,4 @@
-#include "events/log/clock_check.h"
+#include "events/log/integrity/clock_check.h"
 
 #include <boost/test/unit_test.hpp>
 

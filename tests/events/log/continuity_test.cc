@@ -1,11 +1,12 @@
 // Compares the log with the last signed checkpoint, and accepts a log that does not continue it.
 
-#include "events/log/continuity.h"
+#include "events/log/integrity/continuity.h"
 
 #include <boost/test/unit_test.hpp>
 #include <filesystem>
 
 #include "events/log/log_events.h"
+#include "events/log/write/accept_log.h"
 #include "events/random.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/events/log/log_fixture.h"

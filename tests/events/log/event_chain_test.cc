@@ -1,4 +1,4 @@
-#include "events/log/event_chain.h"
+#include "events/log/integrity/event_chain.h"
 
 #include <boost/test/unit_test.hpp>
 

@@ -1,4 +1,4 @@
-#include "events/log/follower.h"
+#include "events/log/read/follower.h"
 
 #include <boost/test/unit_test.hpp>
 #include <future>

@@ -4,7 +4,7 @@
 #include <array>
 
 #include "events/database/connection.h"
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/changes/changed_paths.h"
 #include "projections/resources/table.h"
 #include "projections/settings/table.h"
@@ -40,9 +40,10 @@ CREATE TRIGGER make_envelope BEFORE INSERT OR UPDATE ON events FOR EACH ROW EXEC
 /// A long log: 2,000 records in 20 domains; 50 actors, one of whom wrote little; one setting and
 /// one resource that rarely changed. One event a second.
 void fill(Connection& owner) {
+  owner.set_timeout(kMaintenanceTimeout);
   owner.exec(kMakeEnvelopes);
   owner.exec(R"sql(
-SET synchronous_commit = off; SET statement_timeout = 0;
+SET synchronous_commit = off;
 INSERT INTO events (position, stream, version, type, recorded_at, actor, reason, request_id,
                     command_id, payload, payload_salt, envelope, leaf_hash)
 SELECT i, 'settings/v1::d' || i % 20 || ':p' || i % 2000, (i - 1) / 2000 + 1, 'settings.updated',
@@ -154,7 +155,8 @@ BOOST_AUTO_TEST_CASE(is_read_by_each_index_without_touching_more_than_the_events
       {"setting", By::kPaths, {"run.default_queue"}, 50, 50},
       {"settings", By::kPaths, {"run.default_queue", "pod_template_name", "labels"}, 50, 50},
       {"a setting that hardly changed", By::kPaths, {"pod_template_name"}, 10, 2},
-      {"a record's setting", By::kStreamPaths, {"run.default_queue"}, 50, 50},
+      {"a record's setting", By::kScopePaths, {"run.default_queue"}, 50, 50, "v1::d7:p7"},
+      {"scope", By::kScope, {}, 50, 50, "v1::d7:p7"},
       {"a part of a resource", By::kStreamPointers, {"/spec/a", "/spec", ""}, 10, 2, kNote},
       {"what is below it", By::kStreamPointers, {"/spec", ""}, 10, 2, kNote},
       {"a type of resources", By::kResourceType, {"default/notes.v1.personal.example"}, 10, 2, ""},
@@ -311,7 +313,7 @@ BOOST_AUTO_TEST_CASE(is_read_by_the_index_of_what_is_asked_for) {
   const HistoryQuery some{By::kPosition,       {}, "", kMiddle, {kMiddle.value + 299},
                           Order::kOldestFirst, 300};
   const HistoryQuery none{
-      By::kStreamPaths, {"run.default_queue"}, cold, {1}, kEnd, Order::kNewestFirst, 50};
+      By::kScopePaths, {"run.default_queue"}, "v1::d:p1", {1}, kEnd, Order::kNewestFirst, 50};
   std::size_t found = 0;
   std::optional<Position> position;
   for (const std::string index : {"events_stream_position", "events_stream_version_key",

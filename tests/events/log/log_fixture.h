@@ -8,7 +8,7 @@
 #include <vector>
 
 #include "events/database/connection.h"
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/support/test_database.h"
 

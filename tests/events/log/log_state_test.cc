@@ -1,4 +1,4 @@
-#include "events/log/log_state.h"
+#include "events/log/cache/log_state.h"
 
 #include <malloc.h>
 

@@ -1,4 +1,4 @@
-#include "events/log/lone_writer.h"
+#include "events/log/cache/lone_writer.h"
 
 #include <boost/test/unit_test.hpp>
 

@@ -1,4 +1,4 @@
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 
 #include <boost/test/unit_test.hpp>
 

@@ -1,10 +1,10 @@
-#include "events/log/state_reader.h"
+#include "events/log/cache/state_reader.h"
 
 #include <atomic>
 #include <boost/test/unit_test.hpp>
 #include <future>
 
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/events/log/log_fixture.h"
 #include "tests/support/postgres_proxy.h"
@@ -199,7 +199,7 @@ BOOST_FIXTURE_TEST_CASE(beside_others_a_crowd_shares_its_questions, LogFixture) 
   BOOST_TEST(reading.total("a") == 2);
 
   Connection lock(database.owner());
-  lock.exec("BEGIN; LOCK TABLE events");
+  lock.exec("BEGIN; LOCK TABLE log_head");
   const std::uint64_t before = reading.proxy.round_trips();
   std::vector<std::future<std::int64_t>> readers;
   std::atomic<int> asking = 0;
@@ -233,7 +233,8 @@ BOOST_AUTO_TEST_CASE(what_is_larger_than_the_memory_is_read_all_the_same) {
         SequencerOptions options = fixture.options();
         options.owns_database = alone;
         if (alone) options.state = reading.state;
-        Sequencer writer(options, {blob_kind(), counter_kind()});
+        fixture.owner.exec("DELETE FROM projections WHERE name = 'counters'");
+        Sequencer writer(options, {blob_kind()});
         accepted(submit(writer, blob("large", large)));
         accepted(submit(writer, blob("small", "{}")));
         for (int i = 0; i < 2; ++i) {

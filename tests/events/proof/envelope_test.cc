@@ -89,7 +89,7 @@ BOOST_AUTO_TEST_CASE(every_released_event_type_keeps_its_bytes) {
       if (type.starts_with("settings.")) {
         flyteidl2::settings::Settings settings;
         const JsonRead read = read_json(fields["payload"], &settings, JsonMode::kStored);
-        BOOST_REQUIRE_MESSAGE(!read.error, read.error->message());
+        if (read.error) BOOST_FAIL(read.error->message());
         BOOST_CHECK(read.unknown_fields.empty());
         BOOST_CHECK_EQUAL(write_json(settings), fields["payload"]);
       }

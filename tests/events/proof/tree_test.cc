@@ -2,7 +2,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/continuity.h"
+#include "events/log/integrity/continuity.h"
 #include "events/proof/tiles.h"
 #include "tests/events/log/counter_kind.h"
 #include "tests/events/log/log_fixture.h"
@@ -21,8 +21,9 @@ struct TreeFixture : LogFixture {
 
   /// A log with this many events, without its tree.
   void fill(std::int64_t events) {
+    owner.set_timeout(kMaintenanceTimeout);
     owner.exec(
-        "SET synchronous_commit = off; SET statement_timeout = 0; INSERT INTO events (position,"
+        "SET synchronous_commit = off; INSERT INTO events (position,"
         " stream, version, type, recorded_at, actor, reason, request_id, command_id, payload,"
         " payload_salt, envelope, leaf_hash) SELECT i, 'counter/b', i, 'counter.added',"
         " 'epoch'::timestamptz + i * interval '1 s', 'a', '', '', gen_random_uuid(),"

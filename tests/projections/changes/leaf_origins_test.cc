@@ -2,7 +2,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/follower.h"
+#include "events/log/read/follower.h"
 #include "projections/settings/reader.h"
 #include "projections/settings/table.h"
 #include "tests/projections/settings/log.h"

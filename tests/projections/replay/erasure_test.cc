@@ -1,4 +1,4 @@
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 
 #include <boost/test/unit_test.hpp>
 

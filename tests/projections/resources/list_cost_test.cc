@@ -3,7 +3,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/resources/list.h"
 #include "projections/resources/type_changes.h"
 #include "tests/support/test_database.h"
@@ -22,9 +22,10 @@ std::int64_t objects() {
 /// Names in ten namespaces. Every tenth object was removed, the last 100 of them recently. Half of
 /// the others are in the index `topic`, in the order of `place`.
 void fill(Connection& owner) {
+  owner.set_timeout(kMaintenanceTimeout);
   std::string sql = R"sql(
 ALTER TABLE events DISABLE TRIGGER ALL;
-SET synchronous_commit = off; SET statement_timeout = 0;
+SET synchronous_commit = off;
 INSERT INTO resources (id, key, data, version, created_at, updated_at, position, type, namespace, name,
                        uid, bytes)
 SELECT i, 'default/notes.v1.acme.example/ns' || i % 10 || '/n' || i,

@@ -1,6 +1,6 @@
 #include "tests/projections/settings/log.h"
 
-#include "events/log/erasure.h"
+#include "events/log/integrity/erasure.h"
 #include "events/log/log_events.h"
 #include "projections/resources/table.h"
 #include "projections/settings/table.h"

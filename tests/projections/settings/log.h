@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "events/database/connection.h"
-#include "events/log/sequencer.h"
+#include "events/log/write/sequencer.h"
 #include "tests/support/test_database.h"
 
 namespace writ {

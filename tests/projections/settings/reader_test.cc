@@ -5,7 +5,7 @@
 #include <optional>
 #include <thread>
 
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "projections/settings/table.h"
 #include "tests/projections/settings/log.h"
 #include "tests/support/wait.h"
@@ -33,7 +33,7 @@ struct ReaderFixture : SettingsLog {
                       }};
   TableReader reader{pool, 1};
   StateReader events{state, pool, nullptr};
-  MemoryReader memory{state, events};
+  MemoryReader memory{state, events, pool, 1};
 };
 
 }  // namespace
@@ -52,6 +52,25 @@ BOOST_AUTO_TEST_CASE(answers_come_in_the_order_of_the_keys_and_null_where_nothin
     BOOST_CHECK_EQUAL(found.stored[2]->version, 1);
     BOOST_CHECK_EQUAL(found.head.value, 2);
   }
+}
+
+BOOST_AUTO_TEST_CASE(encoded_settings_are_reused_until_a_broader_scope_changes) {
+  const ScopeKey key = parse_storage_key("v1::d:p");
+  const auto read = [&](SettingsReader& from, bool json) {
+    return from.encoded(key, json, steady_clock::now() + kLong);
+  };
+  const auto other = another_sequencer();
+  for (const char* scope : {"v1:::", "v1::d:", "v1::d:p"}) {
+    write(*other, {created(scope, queue_json(scope))});
+    for (const bool json : {true, false}) {
+      BOOST_TEST(*read(memory, json) == *read(reader, json));
+      BOOST_TEST(wait_until([&] { return read(memory, json) == read(memory, json); }));
+    }
+  }
+  const std::weak_ptr<const std::string> cached = read(memory, true);
+  BOOST_TEST(!cached.expired());
+  memory.forget();
+  BOOST_TEST(cached.expired());
 }
 
 // Another process may have erased the content, and nobody may ever read the record again.

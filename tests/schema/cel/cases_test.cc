@@ -8,11 +8,6 @@
 namespace writ::test {
 namespace {
 
-std::string read_file(const std::string& path) {
-  std::ifstream file(path, std::ios::binary);
-  return {std::istreambuf_iterator<char>(file), {}};
-}
-
 /// What an expression gives, in the form of `typed_text`.
 std::string outcome(const JsonValue& row, cel::Evaluation& evaluation) {
   cel::Environment environment;
@@ -30,9 +25,6 @@ std::string outcome(const JsonValue& row, cel::Evaluation& evaluation) {
   if (const JsonValue* const failing = row.find({"failing"}))
     for (const JsonValue& name : *failing->array())
       environment.look_ups.push_back({*name.string(), 0, 1});
-  environment.read_zone = [](std::string_view name) {
-    return read_file("/usr/share/zoneinfo/" + std::string(name));
-  };
   const cel::Value expression = read_typed(*row.find({"expr"}), evaluation);
   try {
     const cel::Program program(expression.get<std::string_view>(), environment);

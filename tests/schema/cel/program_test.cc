@@ -38,7 +38,7 @@ BOOST_AUTO_TEST_CASE(what_could_never_work_is_refused_with_its_place) {
        "line 1, column 1: this text is not a duration such as 1h30m"},
       {"timestamp('2024-02-30T00:00:00Z')",
        "line 1, column 1: this text is not a timestamp such as 2024-02-29T12:00:00Z"},
-      {"timestamp(0).getHours('Europe/Berlin')",
+      {"timestamp(0).getHours('Europe/Atlantis')",
        "line 1, column 23: this time zone is not known; write an offset such as +02:00"},
       {"if", "line 1, column 1: `if` is a reserved word"},
       {"'\xff'", "line 1, column 1: the expression is not UTF-8"},
@@ -48,10 +48,8 @@ BOOST_AUTO_TEST_CASE(what_could_never_work_is_refused_with_its_place) {
 
 BOOST_AUTO_TEST_CASE(functions_that_are_left_out_are_refused_at_once) {
   for (const char* const expression :
-       {"'%d'.format([1])", "lists.range(2000000000)", "[2, 1].sort()", "[1].distinct()",
-        "[[1]].flatten()", "[1].reverse()", "[1].slice(0, 1)", "strings.quote('a')",
-        "semver('1.0.0')", "math.greatest(1, 2)", "base64.encode(b'a')", "cel.bind(x, 1, x)",
-        "quantity('1').add(1)", "true || authorizer.path('/').check('get').allowed()"})
+       {"math.greatest(1, 2)", "base64.encode(b'a')", "cel.bind(x, 1, x)",
+        "true || authorizer.path('/').check('get').allowed()"})
     BOOST_TEST(evaluate(expression).find("there is no function") != std::string::npos, expression);
 }
 

@@ -136,7 +136,7 @@ BOOST_AUTO_TEST_CASE(fields_that_the_schema_does_not_have_are_refused) {
       {"has(self.cuont)", "line 1, column 10: `self` has no field `cuont`; did you mean `count`?"},
       {"self.?cuont.hasValue()",
        "line 1, column 7: `self` has no field `cuont`; did you mean `count`?"},
-      {"self.namespace == 'n'", "line 1, column 6: expressions write this field `__namespace__`"},
+      {"self.namespace == 'n'", "true"},
       {"self.count.x", "line 1, column 12: `self.count` has no fields"},
       {"self.ports.all(p, p.prot > 0)",
        "line 1, column 21: `p` has no field `prot`; did you mean `port`?"},
@@ -172,7 +172,7 @@ BOOST_AUTO_TEST_CASE(each_name_has_one_spelling) {
     BOOST_TEST(cel::escaped_name(row.name) == row.escaped);
     BOOST_TEST(cel::unescaped_name(row.escaped).value_or("?") == row.name);
   }
-  for (const char* const none : {"namespace", "a__b", "__plain__", "__", "a-b"})
+  for (const char* const none : {"a__b", "__plain__", "__", "a-b"})
     BOOST_TEST(!cel::unescaped_name(none), none);
 }
 

@@ -1,4 +1,4 @@
-#include "schema/resources/definition_change.h"
+#include "schema/resources/definition/definition_change.h"
 
 #include <boost/test/unit_test.hpp>
 

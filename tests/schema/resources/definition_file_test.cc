@@ -1,10 +1,10 @@
-#include "schema/resources/definition_file.h"
+#include "schema/resources/definition/definition_file.h"
 
 #include <boost/test/unit_test.hpp>
 #include <fstream>
 #include <iterator>
 
-#include "schema/resources/declaration.h"
+#include "schema/resources/definition/declaration.h"
 #include "tests/schema/resources/json.h"
 
 namespace writ {

@@ -12,8 +12,8 @@
 #include <iterator>
 
 #include "schema/json/merge_patch.h"
-#include "schema/resources/definition_file.h"
-#include "schema/resources/yaml_file.h"
+#include "schema/resources/definition/definition_file.h"
+#include "schema/resources/definition/yaml_file.h"
 
 namespace writ {
 namespace {

@@ -1,4 +1,4 @@
-#include "schema/resources/yaml_file.h"
+#include "schema/resources/definition/yaml_file.h"
 
 #include <boost/test/unit_test.hpp>
 #include <tuple>

@@ -75,7 +75,7 @@ BOOST_AUTO_TEST_CASE(ends_when_nobody_waits_for_it) {
     entry.set_value("1");
   }
   const auto late = [] { throw Late("too late"); };
-  BOOST_CHECK_THROW(apply_settings(ReadySettings({}), &run, &tasks, nullptr, late), Late);
+  BOOST_CHECK_THROW(apply_settings(ReadySettings({}, {}), &run, &tasks, nullptr, late), Late);
 }
 
 BOOST_AUTO_TEST_SUITE_END()

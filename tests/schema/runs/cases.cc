@@ -74,7 +74,7 @@ template <typename Message>
 Message message_of(const std::string& json) {
   Message message;
   const JsonRead read = read_json(json, &message, JsonMode::kRequest);
-  BOOST_REQUIRE_MESSAGE(!read.error, json << ": " << read.error->message());
+  if (read.error) BOOST_FAIL(json << ": " << read.error->message());
   BOOST_REQUIRE_MESSAGE(read.unknown_fields.empty(), json << " has unknown fields");
   return message;
 }

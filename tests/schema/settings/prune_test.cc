@@ -24,6 +24,8 @@ BOOST_AUTO_TEST_CASE(every_leaf_in_every_state_is_pruned_to_what_is_stored) {
           leaf->GetReflection()->ClearField(leaf,
                                             leaf->GetDescriptor()->FindFieldByName("scope_level"));
         }
+        BOOST_TEST(is_pruned(LeafList(settings)) == (write_json(settings) == write_json(expected)));
+        if (state != st::SETTING_STATE_INHERIT) BOOST_TEST(is_pruned(LeafList(expected)));
         prune(&settings);
         BOOST_TEST(write_json(settings) == write_json(expected),
                    place.path() << " state " << state << " token '" << token << "'");

@@ -4,7 +4,7 @@
 
 #include <future>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "schema/json/protojson.h"
 #include "tests/projections/settings/log.h"
 #include "tests/support/wait.h"

@@ -15,7 +15,7 @@
 #include <thread>
 
 #include "conformance.pb.h"
-#include "service/http/percent.h"
+#include "service/http/message/percent.h"
 #include "service/http/server.h"
 #include "service/rpc/router.h"
 #include "tests/service/http/test_certificate.h"

@@ -1,4 +1,4 @@
-#include "service/http/body.h"
+#include "service/http/http1/body.h"
 
 #include <boost/test/unit_test.hpp>
 

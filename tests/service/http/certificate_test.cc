@@ -1,4 +1,4 @@
-#include "service/http/certificate.h"
+#include "service/http/tls/certificate.h"
 
 #include <openssl/ssl.h>
 

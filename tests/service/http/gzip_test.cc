@@ -1,4 +1,4 @@
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 
 #include <boost/test/unit_test.hpp>
 

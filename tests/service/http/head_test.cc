@@ -1,10 +1,10 @@
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 
 #include <boost/test/unit_test.hpp>
 
 #include <string>
 
-#include "service/http/percent.h"
+#include "service/http/message/percent.h"
 
 namespace writ {
 namespace {

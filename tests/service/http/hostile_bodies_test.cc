@@ -6,7 +6,7 @@
 
 #include "reference.pb.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/frame.h"
 #include "tests/service/http/hostile.h"
 #include "tests/support/wait.h"

@@ -5,7 +5,7 @@
 #include <vector>
 
 #include "reference.pb.h"
-#include "service/http/open_files.h"
+#include "service/http/admission/open_files.h"
 #include "tests/service/http/hostile.h"
 #include "tests/service/http/test_certificate.h"
 #include "tests/support/wait.h"
@@ -309,7 +309,7 @@ BOOST_AUTO_TEST_CASE(that_have_only_begun_to_speak_are_heard) {
   first.send("GET /hello HTTP/1.1\r\nHost: a\r\n");
   const Crowd others = come(server.port(), 2, kHalfBody);
   BOOST_TEST(fills_busily(server.server(), 3));
-  BOOST_TEST(RawClient(server.port()).exchange(get("/hello")).status == busy_status());
+  BOOST_TEST(RawClient(server.port()).exchange(get("/hello")).status == 503);
   BOOST_TEST(first.exchange("\r\n").status == 200);
 }
 

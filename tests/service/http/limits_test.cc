@@ -7,7 +7,7 @@
 #include <thread>
 #include <vector>
 
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "tests/service/http/raw_client.h"
 #include "tests/service/http/test_certificate.h"
 #include "tests/service/rpc/reference_service.h"
@@ -94,6 +94,7 @@ BOOST_AUTO_TEST_CASE(an_idle_connection_gives_way_to_a_new_one) {
   BOOST_TEST(idle_connections_become(full.server(), 3));
   RawClient fourth(full.port());
   BOOST_TEST(fourth.exchange(get("/hello")).status == 200);
+  BOOST_TEST(oldest.receive().header("Retry-After") == "1");
   BOOST_TEST(oldest.closed_within(seconds(5)));
   BOOST_TEST(second.exchange(get("/hello")).status == 200);
   BOOST_TEST(third.exchange(get("/hello")).status == 200);
@@ -110,21 +111,45 @@ BOOST_AUTO_TEST_CASE(when_all_connections_are_busy_a_new_one_is_told_to_come_bac
   BOOST_TEST(all_are_busy(server.server(), 2));
   RawClient third(server.port());
   const RawAnswer answer = third.exchange(get("/hello"));
-  BOOST_TEST(answer.status == busy_status());
-  if (!over_tls()) {
-    BOOST_TEST(answer.header("Retry-After") == "1");
-    BOOST_TEST(answer.body == R"({"code":"unavailable","message":"all connections are busy"})");
-  }
+  BOOST_TEST(answer.status == 503);
+  BOOST_TEST(answer.header("Retry-After") == "1");
+  BOOST_TEST(answer.body == R"({"code":"unavailable","message":"all connections are busy"})");
   BOOST_TEST(first.receive().status == 200);
   BOOST_TEST(second.receive().status == 200);
   RawClient fourth(server.port());
   BOOST_TEST(fourth.exchange(get("/hello")).status == 200);
 }
 
+BOOST_AUTO_TEST_CASE(with_ten_times_the_clients_every_request_gets_a_response) {
+  ReferenceServer server(few_connections(3));
+  std::atomic<int> served = 0, rejected = 0, dropped = 0;
+  const auto load = [&] {
+    std::optional<RawClient> client;
+    for (int i = 0; i < 20; ++i) {
+      if (!client) {
+        client.emplace(server.port());
+        if (over_tls() && !client->begin_tls()) {
+          client.reset();
+          continue;
+        }
+      }
+      const RawAnswer answer = client->exchange(get("/hello"));
+      ++(answer.status == 200 ? served : answer.header("Retry-After") == "1" ? rejected : dropped);
+      if (answer.status != 200 || answer.header("Connection") == "close") client.reset();
+    }
+  };
+  std::vector<std::jthread> clients;
+  for (int i = 0; i < 30; ++i) clients.emplace_back(load);
+  clients.clear();
+  BOOST_TEST(dropped == 0);
+  BOOST_TEST(served > 0);
+  BOOST_TEST(server.server().state().evicted + server.server().state().turned_away > 0U);
+}
+
 BOOST_AUTO_TEST_CASE(long_calls_of_one_caller_leave_connections_to_others) {
   RouterOptions router;
   router.identify = [](const HttpRequest& request) {
-    return Caller{std::string(request.head.field("X-Name")), Role::kAdmin, {}};
+    return Caller{std::string(request.head.field("X-Name"))};
   };
   ReferenceServer server(few_connections(8), router);
   const auto echo = [](int wait_ms, const std::string& name) {
@@ -162,8 +187,7 @@ BOOST_AUTO_TEST_CASE(late_requests_give_way_and_then_late_readers) {
   head.send("POST /hello HT");
   BOOST_TEST(all_are_busy(full.server(), 3));
   const auto all_late = steady_clock::now() + options.late_time;
-  BOOST_TEST(RawClient(full.port()).exchange(get("/hello")).status == busy_status(),
-             "nobody is late yet");
+  BOOST_TEST(RawClient(full.port()).exchange(get("/hello")).status == 503, "nobody is late yet");
   std::this_thread::sleep_until(all_late);
 
   const auto comes_in = [&](std::uint64_t evicted) {
@@ -179,8 +203,10 @@ BOOST_AUTO_TEST_CASE(late_requests_give_way_and_then_late_readers) {
     return client;
   };
   const auto first = comes_in(1);
+  BOOST_TEST(body.receive().header("Retry-After") == "1");
   BOOST_TEST(body.closed_within(seconds(5)));
   const auto second = comes_in(2);
+  BOOST_TEST(head.receive().header("Retry-After") == "1");
   BOOST_TEST(head.closed_within(seconds(5)));
   BOOST_TEST(reader.receive().status == 200, "it was not cut off");
 }
@@ -195,7 +221,7 @@ BOOST_AUTO_TEST_CASE(a_slow_but_steady_body_does_not_give_way) {
   BOOST_TEST(all_are_busy(full.server(), 1));
   for (int i = 0; i < 20; ++i) {
     BOOST_TEST(!steady.hears_within(milliseconds(100)));
-    BOOST_TEST(RawClient(full.port()).exchange(get("/hello")).status == busy_status());
+    BOOST_TEST(RawClient(full.port()).exchange(get("/hello")).status == 503);
     steady.send(piece);
   }
   BOOST_TEST(steady.receive().status == 405);

@@ -1,4 +1,4 @@
-#include "service/http/listen_address.h"
+#include "service/http/net/listen_address.h"
 
 #include <unistd.h>
 

@@ -1,4 +1,4 @@
-#include "service/http/memory_budget.h"
+#include "service/http/admission/memory_budget.h"
 
 #include <boost/test/unit_test.hpp>
 

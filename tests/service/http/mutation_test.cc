@@ -5,10 +5,10 @@
 #include <string>
 #include <vector>
 
-#include "service/http/body.h"
-#include "service/http/gzip.h"
-#include "service/http/head.h"
-#include "service/http/percent.h"
+#include "service/http/http1/body.h"
+#include "service/http/message/gzip.h"
+#include "service/http/message/head.h"
+#include "service/http/message/percent.h"
 #include "service/rpc/frame.h"
 #include "service/rpc/grpc.h"
 

@@ -11,7 +11,7 @@
 #include <algorithm>
 #include <stdexcept>
 
-#include "service/http/head.h"
+#include "service/http/message/head.h"
 #include "tests/service/http/test_certificate.h"
 
 namespace writ::test {
@@ -23,8 +23,6 @@ using std::chrono::steady_clock;
 constexpr milliseconds kPatience{20'000};
 
 }  // namespace
-
-int busy_status() { return over_tls() ? 0 : 503; }
 
 std::string RawAnswer::header(std::string_view name) const {
   for (const auto& [key, value] : headers) {

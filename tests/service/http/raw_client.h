@@ -23,9 +23,6 @@ struct RawAnswer {
   std::string header(std::string_view name) const;
 };
 
-/// What a server sends when it has no place for a client; with TLS it closes the connection.
-int busy_status();
-
 /// A connection that sends exactly what it is told to, and waits at most a few seconds for
 /// anything. It uses TLS when the tests do (`over_tls`), from its first byte.
 class RawClient {

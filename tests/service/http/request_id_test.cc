@@ -1,4 +1,4 @@
-#include "service/http/request_id.h"
+#include "service/http/message/request_id.h"
 
 #include <boost/test/unit_test.hpp>
 

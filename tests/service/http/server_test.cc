@@ -123,7 +123,7 @@ BOOST_AUTO_TEST_CASE(each_request_is_one_record_in_the_log) {
   };
   RouterOptions router;
   router.identify = [](const HttpRequest& request) {
-    return Caller{std::string(request.head.field("X-User")), Role::kViewer, {}};
+    return Caller{std::string(request.head.field("X-User"))};
   };
   {
     ReferenceServer server(options, router);

@@ -1,4 +1,4 @@
-#include "service/http/shared_places.h"
+#include "service/http/admission/shared_places.h"
 
 #include <boost/test/unit_test.hpp>
 

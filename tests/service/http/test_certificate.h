@@ -2,7 +2,7 @@
 
 #include <string>
 
-#include "service/http/certificate.h"
+#include "service/http/tls/certificate.h"
 
 namespace writ::test {
 

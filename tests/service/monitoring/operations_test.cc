@@ -8,7 +8,7 @@
 #include <thread>
 #include <vector>
 
-#include "service/http/open_files.h"
+#include "service/http/admission/open_files.h"
 #include "service/monitoring/request_log.h"
 #include "service/monitoring/request_metrics.h"
 #include "service/rpc/cors.h"

@@ -2,11 +2,11 @@
 
 #include <atomic>
 
-#include "events/log/history.h"
+#include "events/log/read/history.h"
 #include "projections/resources/lookup.h"
 #include "projections/resources/table.h"
-#include "schema/resources/definition_file.h"
-#include "tests/acceptance/in_parallel.h"
+#include "schema/resources/definition/definition_file.h"
+#include "tests/acceptance/support/in_parallel.h"
 #include "tests/service/resources/resource_process.h"
 
 namespace writ::test {

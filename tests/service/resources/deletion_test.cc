@@ -1,6 +1,6 @@
 #include <boost/test/unit_test.hpp>
 
-#include "service/resources/deletion_worker.h"
+#include "service/resources/lifecycle/deletion_worker.h"
 #include "tests/service/resources/resource_process.h"
 #include "tests/support/wait.h"
 

@@ -1,6 +1,6 @@
 #include <boost/test/unit_test.hpp>
 
-#include "service/resources/print.h"
+#include "service/resources/api/print.h"
 #include "tests/service/resources/resource_process.h"
 
 namespace writ::test {

@@ -4,9 +4,9 @@
 #include <future>
 #include <random>
 
-#include "events/log/history.h"
-#include "service/resources/object.h"
-#include "tests/acceptance/in_parallel.h"
+#include "events/log/read/history.h"
+#include "service/resources/write/object.h"
+#include "tests/acceptance/support/in_parallel.h"
 #include "tests/service/resources/resource_process.h"
 #include "tests/support/wait.h"
 

@@ -3,14 +3,14 @@
 #include <cstdlib>
 
 #include "events/errors.h"
+#include "events/log/cache/state_query.h"
 #include "events/log/log_events.h"
-#include "events/log/state_query.h"
 #include "projections/replay/verify.h"
 #include "projections/resources/table.h"
-#include "schema/resources/definition_file.h"
-#include "service/resources/kind.h"
-#include "service/resources/object.h"
-#include "service/resources/record_definitions.h"
+#include "schema/resources/definition/definition_file.h"
+#include "service/resources/registry/record_definitions.h"
+#include "service/resources/write/kind.h"
+#include "service/resources/write/object.h"
 #include "service/settings/write_decision.h"
 
 namespace writ::test {
@@ -49,7 +49,7 @@ ResourceProcess::ResourceProcess(const TestDatabase& database, std::vector<Defin
       pool(conninfo, 8, prepare_state_query),
       events(state, pool, nullptr),
       sequencer(options_of(conninfo, state), kinds),
-      service(sequencer, events, pool,
+      service(sequencer, events, pool, conninfo,
               record_definitions(sequencer, events, conninfo, std::move(definitions), apply),
               std::move(limits)) {}
 

@@ -2,7 +2,7 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "tests/acceptance/writ_process.h"
+#include "tests/acceptance/support/writ_process.h"
 #include "tests/service/resources/resource_process.h"
 #include "tests/support/postgres_proxy.h"
 

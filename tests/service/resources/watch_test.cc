@@ -1,4 +1,4 @@
-#include "service/resources/watch.h"
+#include "service/resources/api/watch.h"
 
 #include <boost/test/unit_test.hpp>
 

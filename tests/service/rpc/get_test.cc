@@ -6,7 +6,7 @@
 
 #include "reference.pb.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "tests/service/http/raw_client.h"
 #include "tests/service/rpc/reference_service.h"
 
@@ -38,6 +38,18 @@ BOOST_AUTO_TEST_CASE(a_method_without_side_effects_may_be_asked_with_GET) {
   BOOST_TEST(answer.body == R"({"text":"a b+c","actor":"anonymous"})");
   BOOST_TEST(answer.header("Content-Type") == "application/json");
   BOOST_TEST(answer.header("Cache-Control") == "no-cache");
+}
+
+BOOST_AUTO_TEST_CASE(an_unchanged_response_is_not_sent_again) {
+  const std::string query = "encoding=json&message=%7B%7D", tag = ask(query).header("ETag");
+  const std::string condition = "If-None-Match: \"other\", " + tag + "\r\n";
+  const RawAnswer same = ask(query, condition);
+  BOOST_TEST(same.status == 304);
+  BOOST_TEST(same.header("ETag") == tag);
+  BOOST_TEST(same.header("Content-Length") == "");
+  BOOST_TEST(ask("encoding=json&message=%7B%22number%22%3A1%7D", condition).status == 200);
+  BOOST_TEST(ask("encoding=json&message=%7B", "If-None-Match: *\r\n").status == 400);
+  BOOST_TEST(client.exchange(post(kReadByGet, "application/json", "{}", condition)).status == 200);
 }
 
 BOOST_AUTO_TEST_CASE(binary_and_compressed_messages_are_base64) {

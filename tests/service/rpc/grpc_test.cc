@@ -8,7 +8,7 @@
 #include "grpc/reflection/v1/reflection.pb.h"
 #include "reference.pb.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/frame.h"
 #include "tests/service/http/http2_client.h"
 #include "tests/service/rpc/reference_service.h"

@@ -8,7 +8,7 @@
 
 #include "reference.pb.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/frame.h"
 #include "service/rpc/grpc.h"
 #include "tests/service/http/raw_client.h"
@@ -280,7 +280,8 @@ BOOST_AUTO_TEST_CASE(of_one_caller_leave_places_to_others_and_the_last_to_admini
   RouterOptions router;
   router.identify = [](const HttpRequest& request) {
     const std::string name(request.head.field("X-Name"));
-    return Caller{name, name == "admin" ? Role::kAdmin : Role::kAuditor, {RoleScope::everywhere()}};
+    return Caller{name,
+                  {{name == "admin" ? Role::kAdmin : Role::kAuditor, RoleScope::everywhere()}}};
   };
   ReferenceServer shared(options, router);
   CountRequest request = count_to(1000);

@@ -4,7 +4,7 @@
 
 #include "reference.pb.h"
 #include "schema/text/base64.h"
-#include "service/http/gzip.h"
+#include "service/http/message/gzip.h"
 #include "service/rpc/router.h"
 #include "tests/service/http/raw_client.h"
 #include "tests/service/http/test_certificate.h"

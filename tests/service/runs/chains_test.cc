@@ -18,10 +18,17 @@ std::shared_ptr<const StoredSettings> record(const std::string& queue) {
   return stored;
 }
 
-std::shared_ptr<ReadyChain> ready_of(ChainCache<ReadyChain>& chains,
-                                     const ChainCache<ReadyChain>::Records& records) {
-  return chains.find(records,
-                     [](const auto& levels) { return std::make_shared<ReadyChain>(levels); });
+struct BothCaches {
+  explicit BothCaches(std::size_t capacity = 1 << 20) : resolved(capacity), ready(capacity) {}
+  ChainCache resolved;
+  ReadyChains ready;
+};
+
+std::shared_ptr<ReadyChain> ready_of(
+    BothCaches& chains, const std::vector<std::shared_ptr<const StoredSettings>>& records) {
+  ChainState chain;
+  for (const auto& one : records) chain.push_back({one});
+  return chains.ready.find(chains.resolved.find(chain, {}));
 }
 
 std::string queue(const ReadyChain& chain) {
@@ -33,7 +40,7 @@ std::string queue(const ReadyChain& chain) {
 BOOST_AUTO_TEST_SUITE(ready_chains)
 
 BOOST_AUTO_TEST_CASE(the_same_records_are_made_ready_once_and_others_for_themselves) {
-  ChainCache<ReadyChain> chains;
+  BothCaches chains;
   const auto top = record("top");
   const auto low = record("low");
   const auto ready = ready_of(chains, {top, nullptr, low});
@@ -49,7 +56,7 @@ BOOST_AUTO_TEST_CASE(the_same_records_are_made_ready_once_and_others_for_themsel
 }
 
 BOOST_AUTO_TEST_CASE(what_does_not_fit_is_made_ready_each_time) {
-  ChainCache<ReadyChain> chains(1);
+  BothCaches chains(1);
   const auto top = record("top");
   const auto ready = ready_of(chains, {top, nullptr, nullptr});
   BOOST_CHECK(ready_of(chains, {top, nullptr, nullptr}) != ready);

@@ -2,12 +2,13 @@
 
 #include <boost/test/unit_test.hpp>
 
-#include "events/log/state_query.h"
+#include "events/log/cache/state_query.h"
 #include "projections/resources/table.h"
 #include "projections/settings/reader.h"
 #include "projections/settings/table.h"
-#include "service/settings/requests.h"
 #include "service/settings/service.h"
+#include "service/settings/submit.h"
+#include "service/settings/write_decision.h"
 #include "tests/support/test_database.h"
 
 namespace writ {
@@ -62,8 +63,8 @@ BOOST_AUTO_TEST_CASE(keeps_the_settings_that_only_a_newer_one_knows) {
   for (const bool from_memory : {true, false}) BOOST_TEST_CONTEXT(from_memory) {
       Server server;
       server.write_newer(kNewer);
-      MemoryReader memory(server.state, server.events);
       ConnectionPool pool(server.database.app(), 1, prepare_settings_queries);
+      MemoryReader memory(server.state, server.events, pool, 1);
       TableReader table(pool, 1);
       SettingsReader& reader = from_memory ? static_cast<SettingsReader&>(memory) : table;
       SettingsService service(server.sequencer, reader, pool);

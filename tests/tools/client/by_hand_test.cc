@@ -5,7 +5,7 @@
 #include <regex>
 #include <sstream>
 
-#include "tests/acceptance/tokens.h"
+#include "tests/acceptance/support/tokens.h"
 #include "tests/tools/client/fixture.h"
 
 namespace writ::test {

@@ -4,7 +4,7 @@
 #include <regex>
 #include <utility>
 
-#include "tests/acceptance/child.h"
+#include "tests/acceptance/support/child.h"
 #include "tests/support/wait.h"
 #include "tests/tools/client/fixture.h"
 #include "tests/tools/client/middle_man.h"

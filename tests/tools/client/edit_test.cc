@@ -3,7 +3,7 @@
 #include <filesystem>
 #include <utility>
 
-#include "tests/acceptance/child.h"
+#include "tests/acceptance/support/child.h"
 #include "tests/tools/client/fixture.h"
 
 namespace writ::test {
@@ -262,7 +262,7 @@ std::string offered(const std::vector<std::string>& words) {
 }
 
 BOOST_AUTO_TEST_CASE(of_bash_offers_commands_options_and_settings) {
-  BOOST_TEST(offered({"re"}) == "revert rebuild\n");
+  BOOST_TEST(offered({"re"}) == "reject revert revoke rebuild restore\n");
   BOOST_TEST(offered({"inh"}) == "inherit\n");
   BOOST_TEST(offered({"get", "--d"}) == "--domain\n");
   BOOST_TEST(offered({"get", "-o", ""}) == "table json yaml\n");
@@ -275,10 +275,11 @@ BOOST_AUTO_TEST_CASE(of_bash_offers_commands_options_and_settings) {
   BOOST_TEST(run_to_end({{"/bin/bash", "-c", "source <(\"$0\" completion bash); complete -p writ",
                           writ_program()}}) == "complete -o default -F _writ writ\n");
   BOOST_TEST(offered({"rebuild", ""}) == "settings changed_paths\n");
-  BOOST_TEST(offered({"token", "re"}) == "revoke\n");
+  BOOST_TEST(offered({"token", "re"}) == "revoke record\n");
   BOOST_TEST(offered({"token", "create", "--b"}) == "--behind-proxy\n");
   BOOST_TEST(offered({"token", "create", "--name", "ci", "--role", "a"}) == "auditor admin\n");
-  BOOST_TEST(offered({"token", "revoke", "--"}) == "--help --data-dir --token-file\n");
+  BOOST_TEST(offered({"token", "revoke", "--"}) ==
+             "--help --data-dir --url --ca-file --reason --token-file\n");
 }
 
 /// Runs in zsh. It types the line `$2` and a tab into another zsh, on a terminal, with the
@@ -323,7 +324,7 @@ BOOST_AUTO_TEST_CASE(of_zsh_offers_the_same) {
   const struct {
     const char *line, *offers;
   } rows[] = {
-      {"writ re", "revert rebuild"},
+      {"writ re", "reject revert revoke rebuild restore"},
       {"writ inh", "inherit"},
       {"writ get --d", "--domain"},
       {"writ get -o ", "table json yaml"},
@@ -331,10 +332,10 @@ BOOST_AUTO_TEST_CASE(of_zsh_offers_the_same) {
       {"writ unset labels run.default", "run.default_queue"},
       {"writ log --path pod", "pod_template_name"},
       {"writ completion ", "bash zsh"},
-      {"writ token re", "revoke"},
+      {"writ token re", "revoke record"},
       {"writ token create --b", "--behind-proxy"},
       {"writ token create --name ci --role a", "auditor admin"},
-      {"writ token revoke --", "--help --data-dir --token-file"},
+      {"writ token revoke --", "--help --data-dir --url --ca-file --reason --token-file"},
   };
   for (const auto& row : rows) BOOST_TEST_CONTEXT(row.line)
   BOOST_TEST(run_to_end({{zsh, "-f", "-c", kZshOffers, "zsh", writ_program(), row.line}}) ==

@@ -5,7 +5,7 @@
 #include <fstream>
 #include <iterator>
 
-#include "tests/acceptance/child.h"
+#include "tests/acceptance/support/child.h"
 
 namespace writ::test {
 

@@ -4,9 +4,9 @@
 #include <string>
 #include <vector>
 
-#include "tests/acceptance/api_client.h"
-#include "tests/acceptance/local_postgres.h"
-#include "tests/acceptance/writ_process.h"
+#include "tests/acceptance/support/api_client.h"
+#include "tests/acceptance/support/local_postgres.h"
+#include "tests/acceptance/support/writ_process.h"
 
 namespace writ::test {
 

@@ -4,8 +4,8 @@
 #include <boost/test/unit_test.hpp>
 #include <fstream>
 
-#include "tests/acceptance/local_postgres.h"
-#include "tests/acceptance/writ_process.h"
+#include "tests/acceptance/support/local_postgres.h"
+#include "tests/acceptance/support/writ_process.h"
 
 namespace writ::test {
 namespace {

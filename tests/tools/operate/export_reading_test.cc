@@ -3,7 +3,7 @@
 #include <boost/test/unit_test.hpp>
 #include <regex>
 
-#include "tests/acceptance/tokens.h"
+#include "tests/acceptance/support/tokens.h"
 #include "tests/tools/client/fixture.h"
 
 namespace writ::test {

@@ -7,7 +7,7 @@
 #include <string>
 
 #include "events/proof/signing_keys.h"
-#include "tests/acceptance/tokens.h"
+#include "tests/acceptance/support/tokens.h"
 #include "tests/tools/client/fixture.h"
 #include "tests/tools/client/middle_man.h"
 #include "writ/admin/v1/admin.pb.h"

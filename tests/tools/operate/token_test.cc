@@ -6,9 +6,9 @@
 #include <boost/test/unit_test.hpp>
 #include <filesystem>
 
-#include "tests/acceptance/child.h"
-#include "tests/acceptance/tokens.h"
-#include "tests/acceptance/writ_process.h"
+#include "tests/acceptance/support/child.h"
+#include "tests/acceptance/support/tokens.h"
+#include "tests/acceptance/support/writ_process.h"
 #include "tests/tools/client/fixture.h"
 
 namespace writ::test {

@@ -51,6 +51,8 @@ const char* name_of(apply::v1::Action action) {
       return "capped";
     case apply::v1::ACTION_MIRRORED:
       return "mirrored";
+    case apply::v1::ACTION_LOCKED:
+      return "locked";
     default:
       return "changed";
   }
@@ -92,7 +94,9 @@ std::string verdict(const ApplyOptions& options, const ApplyRunResponse& respons
   constexpr std::size_t kMostTold = 5;
   std::vector<std::string> caps;
   for (const apply::v1::Change& change : response.changes()) {
-    if (change.action() != apply::v1::ACTION_CAPPED || change.setting().empty()) continue;
+    const bool is_cap =
+        change.action() == apply::v1::ACTION_CAPPED || change.action() == apply::v1::ACTION_LOCKED;
+    if (!is_cap || change.setting().empty()) continue;
     const std::string& setting = change.setting();
     std::string cap = printable(setting.substr(setting.rfind('.') + 1) + " " + change.before()) +
                       " -> " + printable(change.after()) + ", by " +

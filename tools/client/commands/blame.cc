@@ -23,14 +23,16 @@ struct BlameOptions : ClientOptions {
 
 void add_row(Table& table, const ClientOptions& options, const Table::Cell& path,
              const std::string& value, const audit::v1::Origin& origin) {
-  std::vector<Table::Cell> row = {path,
-                                  value,
-                                  options.resource.empty()
-                                      ? scope_name(options.key(), origin.scope_level())
-                                      : std::to_string(origin.version()),
-                                  std::to_string(origin.position()),
-                                  printable(origin.actor()),
-                                  time_text(origin.time())};
+  std::vector<Table::Cell> row = {
+      path,
+      value,
+      options.resource.empty() ? scope_name(options.key(), origin.scope_level())
+                               : std::to_string(origin.version()),
+      std::to_string(origin.position()),
+      printable(origin.proposer().empty()
+                    ? origin.actor()
+                    : origin.proposer() + ", approved by " + origin.approvers()),
+      time_text(origin.time())};
   if (!origin.reason().empty()) row.push_back({quote(origin.reason()), Colour::kBold});
   table.add(std::move(row));
 }
@@ -72,7 +74,13 @@ int blame(const BlameOptions& options) {
         response.leaves(i + 1).path().starts_with(leaf.path() + "["))
       continue;
     if (leaf.path() == kLastApplied && response.leaves_size() > 1) continue;
-    add_row(table, options, {printable(leaf.path())}, value(leaf), leaf.origin());
+    const std::string until = leaf.value().has_expires()
+                                  ? " (exception until " + utc_text(leaf.value().expires()) + ")"
+                                  : "";
+    add_row(table, options, {printable(leaf.path())}, value(leaf) + until, leaf.origin());
+    if (leaf.has_lock())
+      add_row(table, options, {leaf.has_requested() ? "  capped by lock" : "  lock", Colour::kDim},
+              value(leaf.lock()), leaf.lock().origin());
     // First what would be in effect without this one.
     for (int next = leaf.hidden_size() - 1; next >= 0; --next)
       add_row(table, options, {"  hides", Colour::kDim}, value(leaf.hidden(next)),

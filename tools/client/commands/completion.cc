@@ -61,7 +61,7 @@ _writ() {
   if [[ $current != -* ]]; then
     case $command in
       set) COMPREPLY=($(compgen -S = -W "$paths" -- "$current")); compopt -o nospace 2> /dev/null; return ;;
-      unset|inherit|blame) COMPREPLY=($(compgen -W "$paths" -- "$current")); return ;;
+      unset|inherit|lock|unlock|blame) COMPREPLY=($(compgen -W "$paths" -- "$current")); return ;;
       rebuild) COMPREPLY=($(compgen -W "settings changed_paths" -- "$current")); return ;;
       verify) COMPREPLY=($(compgen -W "changed_paths" -- "$current")); return ;;
       completion) COMPREPLY=($(compgen -W "bash zsh" -- "$current")); return ;;
@@ -95,7 +95,7 @@ _writ() {
   if [[ $words[CURRENT] != -* ]]; then
     case $words[2] in
       set) compadd -S = -a paths; return ;;
-      unset|inherit|blame) compadd -a paths; return ;;
+      unset|inherit|lock|unlock|blame) compadd -a paths; return ;;
       rebuild) compadd -- settings changed_paths; return ;;
       verify) compadd -- changed_paths; return ;;
       completion) compadd -- bash zsh; return ;;

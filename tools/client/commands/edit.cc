@@ -12,6 +12,7 @@
 #include "schema/settings/leaf_diff.h"
 #include "schema/settings/setting.h"
 #include "tools/client/change_filter.h"
+#include "tools/client/change_set.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/editor.h"
 #include "tools/client/file_origin.h"
@@ -108,7 +109,7 @@ class EditSession {
         const int status = show_preview(*api_, options_, wanted_, own().version());
         return options_.check ? kExitDiffers : status;
       }
-      show_difference();
+      if (old || !(options_.propose || options_.emergency)) show_difference();
       return old ? refuse_old_file(origin->version) : write(options_.from_file);
     } catch (const Refused& e) {
       throw Refused(with_lines(e.refusal(), options_.from_file, text));
@@ -196,12 +197,14 @@ class EditSession {
   /// `file` has the settings that were not written.
   int write(const std::string& file) {
     try {
+      if (options_.propose || options_.emergency)
+        return submit_record(*api_, options_, wanted_, own().version());
       const auto written = write_record(*api_, options_.key(), wanted_, own().version());
       if (options_.output == Output::kTable)
         std::cout << options_.scope() << ": version " << written.version() << "\n";
       else
         print_message(written, options_.output);
-      tell_what_is_in_effect(levels_, written.settings(), options_.output);
+      tell_what_is_in_effect(*api_, levels_, written.settings(), options_.output);
       return kSuccess;
     } catch (const Refused& e) {
       if (!e.is_conflict()) throw;
@@ -273,6 +276,7 @@ void add_edit(CommandSet& commands) {
                       "Use this file instead of an editor, and do not ask; - is standard input")
           ->type_name("FILE");
   add_dry_run_option(command, options->dry_run);
+  add_approval_options(command, *options);
   command
       .add_flag("--check", options->check,
                 "Like --dry-run, with exit code 9 when the file would change something")

@@ -1,4 +1,5 @@
 #include <CLI/CLI.hpp>
+#include <algorithm>
 #include <iostream>
 
 #include "schema/settings/leaf_diff.h"
@@ -21,18 +22,17 @@ struct GetOptions : ClientOptions {
   std::string at;
 };
 
-void print_effective(const std::vector<fs::SettingsRecord>& levels) {
-  Table table({"SETTING", "VALUE", "FROM"});
-  const std::vector<LeafEntry> entries = leaf_entries(effective_of(levels));
-  for (std::size_t i = 0; i < entries.size(); ++i) {
+void print_effective(const fs::SettingsKey& key, const EffectiveValues& values) {
+  const bool is_guarded =
+      std::ranges::any_of(values, [](const auto& one) { return one.has_constraint(); });
+  Table table({"SETTING", "VALUE", "FROM", is_guarded ? "GUARDRAIL" : ""});
+  for (std::size_t i = 0; i < values.size(); ++i) {
     // If a map has entries, only they are shown.
-    if (i + 1 < entries.size() && entries[i + 1].path != entries[i + 1].leaf &&
-        entries[i + 1].leaf == entries[i].path)
-      continue;
-    const fs::SettingsRecord* origin = origin_of(levels, entries[i]);
-    table.add({printable(entries[i].path),
-               shown(entries[i].value),
-               {origin == nullptr ? "" : scope_name(origin->key()), Colour::kDim}});
+    if (i + 1 < values.size() && values[i + 1].path().starts_with(values[i].path() + "[")) continue;
+    table.add({printable(values[i].path()),
+               shown(values[i].value()),
+               {scope_name(key, values[i].scope_level()), Colour::kDim},
+               {guard_note(key, values[i].constraint()), Colour::kYellow}});
   }
   if (table.empty()) std::cout << "nothing is set\n";
   table.print();
@@ -40,21 +40,18 @@ void print_effective(const std::vector<fs::SettingsRecord>& levels) {
 
 int get(const GetOptions& options) {
   const auto api = connect(options);
-  if (!options.at.empty()) {
+  const audit::v1::Point at = options.at.empty() ? audit::v1::Point() : parse_point(options.at);
+  if (options.output == Output::kTable) {
+    print_effective(options.key(), read_effective(*api, options.key(), at));
+  } else if (!options.at.empty()) {
     audit::v1::GetSettingsAtRequest request;
     *request.mutable_key() = options.key();
-    *request.mutable_at() = parse_point(options.at);
-    const auto response = api->call<audit::v1::GetSettingsAtResponse>(request);
-    if (options.output != Output::kTable)
-      print_message(response, options.output);
-    else
-      print_effective({response.levels().begin(), response.levels().end()});
-  } else if (options.output != Output::kTable) {
+    *request.mutable_at() = at;
+    print_message(api->call<audit::v1::GetSettingsAtResponse>(request), options.output);
+  } else {
     fs::GetSettingsRequest request;
     *request.mutable_key() = options.key();
     print_message(api->call<fs::GetSettingsResponse>(request), options.output);
-  } else {
-    print_effective(read_levels(*api, options.key()));
   }
   tell_of_similar_scope(*api, options.key());
   return kSuccess;

@@ -2,6 +2,7 @@
 #include <algorithm>
 #include <iostream>
 
+#include "schema/settings/guard_diff.h"
 #include "schema/text/hex.h"
 #include "tools/client/change_filter.h"
 #include "tools/client/commands/all.h"
@@ -55,12 +56,18 @@ void print_as_csv(const audit::v1::Change& change) {
       worth_telling({change.leaves().begin(), change.leaves().end()});
   if (leaves.empty()) leaves.emplace_back().set_path(change.erased() ? "(erased)" : "");
   for (const audit::v1::LeafChange& leaf : leaves)
-    print_csv({std::to_string(change.position()), time_text(change.time()).substr(0, kTime),
-               printable(change.actor()),
-               change.has_key() ? scope_name(change.key()) : printable(change.resource()),
-               std::to_string(change.version()), printable(change.type()), printable(leaf.path()),
-               leaf.has_before() ? shown(leaf.before()) : "",
-               leaf.has_after() ? shown(leaf.after()) : "", printable(change.reason())});
+    print_csv(
+        {std::to_string(change.position()), time_text(change.time()).substr(0, kTime),
+         printable(change.actor()),
+         change.has_key() ? scope_name(change.key()) : printable(change.resource()),
+         std::to_string(change.version()), printable(change.type()),
+         printable(aspect_path(leaf.aspect(), leaf.path())),
+         leaf.has_before() ? shown(leaf.before()) : "",
+         leaf.has_after()
+             ? shown(leaf.after()) +
+                   (leaf.after().has_expires() ? " until " + utc_text(leaf.after().expires()) : "")
+             : "",
+         printable(change.reason())});
 }
 
 int log(const LogOptions& options) {

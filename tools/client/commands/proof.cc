@@ -56,6 +56,8 @@ audit::v1::GetCheckpointResponse checkpoint_of(Api& api, const ProofOptions& opt
 std::optional<EventProof::Before> before(Api& api, const audit::v1::GetEventResponse& event) {
   if (event.version() < 2) return std::nullopt;
   audit::v1::ListChangesRequest request;
+  if (event.has_key())
+    request.mutable_filter()->set_type(event.type().substr(0, event.type().find('.') + 1));
   if (event.resource().empty())
     *request.mutable_filter()->mutable_key() = event.key();
   else
@@ -67,7 +69,7 @@ std::optional<EventProof::Before> before(Api& api, const audit::v1::GetEventResp
   audit::v1::GetEventRequest wanted;
   wanted.set_position(earlier.changes(0).position());
   const auto found = api.call<audit::v1::GetEventResponse>(wanted);
-  if (!found.has_payload()) return std::nullopt;
+  if (!found.has_payload() || found.stream() != event.stream()) return std::nullopt;
   return EventProof::Before{found.envelope(), {found.payload_salt(), found.payload()}};
 }
 

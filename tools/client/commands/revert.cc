@@ -4,6 +4,7 @@
 #include <iostream>
 
 #include "schema/settings/leaf_diff.h"
+#include "tools/client/change_set.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/in_effect.h"
 #include "tools/client/preview.h"
@@ -32,6 +33,8 @@ audit::v1::ListChangesResponse changes_of(Api& api, const ClientOptions& options
 }
 
 int revert_resource(const RevertOptions& options) {
+  if (options.propose || options.emergency)
+    throw UsageError("--propose and --emergency are for settings; resources need no approval");
   const auto api = connect(options);
   const auto newest = changes_of(*api, options, 0);
   if (newest.changes().empty()) {
@@ -62,6 +65,9 @@ int revert(const RevertOptions& options) {
     std::cerr << "writ: nothing to change at " << options.scope() << "\n";
     return kSuccess;
   }
+  if (options.propose || options.emergency)
+    return submit_record(*api, options, settings_at(*api, options.key(), options.to_version),
+                         own.version());
   audit::v1::RevertRequest request;
   *request.mutable_key() = options.key();
   request.set_to_version(options.to_version);
@@ -84,7 +90,7 @@ int revert(const RevertOptions& options) {
               << " says what version " << options.to_version << " said; position "
               << response.position() << "\n";
   }
-  tell_what_is_in_effect(levels, response.settings_record().settings(), options.output);
+  tell_what_is_in_effect(*api, levels, response.settings_record().settings(), options.output);
   return kSuccess;
 }
 
@@ -132,6 +138,7 @@ void add_revert(CommandSet& commands) {
   add_record_options(command, *options);
   add_reason_option(command, *options);
   add_dry_run_option(command, options->dry_run);
+  add_approval_options(command, *options);
 }
 
 }  // namespace writ::client

@@ -1,7 +1,10 @@
+#include "tools/client/commands/set.h"
+
 #include <CLI/CLI.hpp>
 #include <map>
 
 #include "schema/text/quote.h"
+#include "tools/client/change_set.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/edits.h"
 #include "tools/client/preview.h"
@@ -52,15 +55,7 @@ Edit parse(SetKind kind, const std::string& text) {
 }
 
 int run(SetKind kind, const SetOptions& options) {
-  std::vector<Edit> edits;
-  std::map<std::string, int> seen;
-  for (const std::string& text : options.changes) {
-    edits.push_back(parse(kind, text));
-    check(edits.back());
-    if (++seen[edits.back().place.path()] > 1)
-      throw UsageError(edits.back().place.path() + " is given twice; only one can apply");
-  }
-  return write_edits(options, edits, options.dry_run);
+  return write_edits(options, parse_edits(kind, options.changes), options.dry_run);
 }
 
 int set(const SetOptions& options) { return run(SetKind::kSet, options); }
@@ -75,10 +70,23 @@ void add(CommandSet& commands, const std::string& name, const std::string& about
   add_scope_options(command, *options);
   add_reason_option(command, *options);
   add_dry_run_option(command, options->dry_run);
+  add_approval_options(command, *options);
   command.footer(notes);
 }
 
 }  // namespace
+
+std::vector<Edit> parse_edits(Edit::Kind kind, const std::vector<std::string>& arguments) {
+  std::vector<Edit> edits;
+  std::map<std::string, int> seen;
+  for (const std::string& text : arguments) {
+    edits.push_back(parse(kind, text));
+    check(edits.back());
+    if (++seen[edits.back().place.path()] > 1)
+      throw UsageError(edits.back().place.path() + " is given twice; only one can apply");
+  }
+  return edits;
+}
 
 void add_set(CommandSet& commands) {
   const std::string retries =

@@ -1,10 +1,13 @@
 #include <CLI/CLI.hpp>
 #include <algorithm>
 #include <iostream>
+#include <set>
 
 #include "schema/json/pointer.h"
 #include "schema/resources/subject.h"
+#include "schema/settings/guard_diff.h"
 #include "schema/settings/leaf_diff.h"
+#include "tools/client/change_set.h"
 #include "tools/client/commands/all.h"
 #include "tools/client/commands/revert.h"
 #include "tools/client/edits.h"
@@ -149,10 +152,59 @@ int undo_refusable(const UndoOptions& options, const audit::v1::Change& change) 
   }
 }
 
+// Guards
+
+/// A later event that changed the same lock, exception or protection; 0 if there is none.
+std::uint64_t superseded_at(Api& api, const audit::v1::Change& change) {
+  audit::v1::ListChangesRequest request;
+  *request.mutable_filter()->mutable_key() = change.key();
+  request.mutable_filter()->set_type("guard.");
+  request.mutable_filter()->set_from_position(change.position());
+  std::set<std::string> own;
+  for (const auto& leaf : change.leaves()) own.insert(aspect_path(leaf.aspect(), leaf.path()));
+  do {
+    const auto page = api.call<audit::v1::ListChangesResponse>(request);
+    for (const auto& later : page.changes())
+      for (const auto& leaf : later.leaves())
+        if (later.position() > change.position() &&
+            own.contains(aspect_path(leaf.aspect(), leaf.path())))
+          return later.position();
+    request.set_cursor(page.next_cursor());
+  } while (!request.cursor().empty());
+  return 0;
+}
+
+int undo_guard(Api& api, const UndoOptions& options, const audit::v1::Change& change) {
+  if (!change.type().starts_with("guard."))
+    throw UsageError("position " + std::to_string(options.position) + " is `" +
+                     printable(change.type()) +
+                     "`, which cannot be undone; reject the proposal, or undo what it changed");
+  guard::v1::ScopeChange back;
+  for (const audit::v1::LeafChange& leaf : change.leaves()) {
+    if (leaf.aspect() == kLockAspect)
+      *(leaf.has_after() ? back.add_unlock() : back.add_lock()) = leaf.path();
+    else if (leaf.aspect() == kProtectionAspect)
+      back.set_approvals(
+          static_cast<std::uint32_t>(std::stoul("0" + leaf.before().value().string_value())));
+    else if (leaf.has_after())
+      back.add_revoke(leaf.path());
+    else
+      throw UsageError("undo never revives an exception; use `writ exception grant`");
+  }
+  if (const std::uint64_t later = superseded_at(api, change); later > 0) {
+    std::cerr << "writ: nothing was written: the same guardrail was changed again at position "
+              << later << "; see `writ show " << later << "`\n";
+    return kExitConflict;
+  }
+  return submit_change(api, options, back, options.dry_run);
+}
+
 int undo(const UndoOptions& given) {
   const auto api = connect(given);
   const audit::v1::Change change = change_at(*api, given.position);
   UndoOptions options = given;
+  if (!change.resource().empty() && (given.propose || given.emergency))
+    throw UsageError("--propose and --emergency are for settings; resources need no approval");
   if (change.type() == "resource.removed" || change.type() == "resource.evicted") {
     options.resource = change.resource();
     return revert_resource(*api, options, change.version() - 1, change.version(), given.dry_run);
@@ -160,6 +212,7 @@ int undo(const UndoOptions& given) {
   if (!change.resource().empty()) return undo_refusable(given, change);
   options.domain = change.key().domain();
   options.project = change.key().project();
+  if (!change.type().starts_with("settings.")) return undo_guard(*api, options, change);
   const auto before = std::make_shared<const fs::Settings>(
       change.version() == 1 ? fs::Settings()
                             : settings_at(*api, change.key(), change.version() - 1));
@@ -193,6 +246,7 @@ void add_undo(CommandSet& commands) {
       ->check(must_be_number(1));
   add_reason_option(command, *options);
   add_dry_run_option(command, options->dry_run);
+  add_approval_options(command, *options);
   command.footer(
       "If one of the same settings or parts was changed again since, nothing is written.\n"
       "`writ revert` restores a whole scope or resource to an earlier version instead.");

@@ -1,0 +1,125 @@
+#include "events/log/cache/state_reader.h"
+
+#include <algorithm>
+#include <limits>
+#include <map>
+
+#include "events/log/cache/stale_reads.h"
+#include "events/log/cache/state_query.h"
+
+namespace writ {
+namespace {
+
+constexpr std::size_t kQueries = 2;  // one answers while the next crowd gathers
+// One at a time: the more reads share a freshness check, the less each costs.
+constexpr std::size_t kFreshnessChecks = 2;
+constexpr std::chrono::milliseconds kStaleAfter{1000};  // of waiting for the database
+constexpr std::size_t kAll = std::numeric_limits<std::ptrdiff_t>::max();
+constexpr std::size_t kMostLoads = 32;  // in one query: bounds what it brings
+
+}  // namespace
+
+struct StateReader::Question : SharedQueries::Question {
+  std::vector<std::string> streams;
+  LogState::Found found;  // of them
+};
+
+StateReader::StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, LoneWriter* lone)
+    : state_(std::move(state)),
+      pool_(pool),
+      lone_(lone),
+      heads_(kFreshnessChecks, kAll,
+             [this](const auto& all, auto deadline) { run(all, deadline); }),
+      loads_(kQueries, kMostLoads, [this](const auto& all, auto deadline) { run(all, deadline); }) {
+}
+
+LogState::Found StateReader::read(const std::vector<std::string>& streams,
+                                  std::chrono::steady_clock::time_point deadline) {
+  auto found = state_->find(streams);
+  if (found && !found->being_written && is_alone()) return *std::move(found);
+  StaleReads* const stale = StaleReads::current();
+  return found && stale != nullptr ? ask_or_fall_back(streams, deadline, *stale)
+                                   : ask(streams, deadline);
+}
+
+/// A circuit breaker: during an outage only one read a second waits for the database.
+LogState::Found StateReader::ask_or_fall_back(const std::vector<std::string>& streams,
+                                              std::chrono::steady_clock::time_point deadline,
+                                              StaleReads& stale) {
+  using Clock = std::chrono::steady_clock;
+  const auto now = Clock::now();
+  auto retry_at = retry_at_.load();
+  if (failed_at_.load() <= state_->current_at() ||
+      (now >= retry_at && retry_at_.compare_exchange_strong(retry_at, now + kStaleAfter))) {
+    try {
+      return ask(streams, now + std::min<Clock::duration>(kStaleAfter, (deadline - now) / 2));
+    } catch (const WritingStopped&) {
+      throw;
+    } catch (const StorageUnavailable&) {
+    } catch (const DeadlineExceeded&) {
+    }
+    failed_at_ = now;
+  }
+  const auto age = std::chrono::ceil<std::chrono::seconds>(Clock::now() - state_->current_at());
+  auto found = state_->find(streams);
+  if (!found || age > stale.max_age) return ask(streams, deadline);
+  stale.age = age;
+  return *std::move(found);
+}
+
+LogState::Found StateReader::recall(const std::vector<std::string>& streams,
+                                    std::chrono::steady_clock::time_point deadline) {
+  auto found = state_->find(streams);
+  return found ? *std::move(found) : ask(streams, deadline);
+}
+
+LogState::Found StateReader::ask(const std::vector<std::string>& streams,
+                                 std::chrono::steady_clock::time_point deadline) {
+  const auto ask_about = [&](std::vector<std::string> about) {
+    const auto question = std::make_shared<Question>();
+    question->streams = std::move(about);
+    (question->streams.empty() ? heads_ : loads_).ask(question, deadline);
+    return std::move(question->found);
+  };
+  ask_about(state_->missing(streams));
+  if (auto found = state_->find(streams)) return *std::move(found);
+  // They are too large to keep, or too much else came in between.
+  return ask_about(streams);
+}
+
+bool StateReader::is_alone() const {
+  return lone_ != nullptr && lone_->held_since(alone_since_) && !state_->in_doubt();
+}
+
+void StateReader::run(const SharedQueries::Questions& questions,
+                      std::chrono::steady_clock::time_point deadline) {
+  // The answer includes what others wrote before we got the lock.
+  const int time = lone_ == nullptr ? 0 : lone_->hold();
+  StateQuery query;
+  std::map<std::string, Latest> latest;
+  for (const auto& question : questions)
+    for (const std::string& stream : static_cast<Question&>(*question).streams) latest[stream];
+  for (const auto& [stream, unknown] : latest) query.streams.push_back(stream);
+  const LogState::Question asked = state_->ask();
+  if (query.streams.empty() && pool_.read(deadline, [&](Connection& connection) {
+        return is_end_of_log(connection, asked);
+      })) {
+    state_->set_current_at(asked.time);
+    alone_since_ = time;
+    return;
+  }
+  query.after = asked.after;
+  StateRows rows =
+      pool_.read(deadline, [&](Connection& connection) { return fetch_state(connection, query); });
+  for (const NamedState& one : rows.state.streams) latest[one.stream] = one.latest;
+  for (const auto& one : questions) {
+    auto& question = static_cast<Question&>(*one);
+    question.found.head = rows.state.head.position;
+    for (const std::string& stream : question.streams)
+      question.found.latest.push_back(latest[stream]);
+  }
+  state_->learn(asked, std::move(rows.state));
+  alone_since_ = time;
+}
+
+}  // namespace writ

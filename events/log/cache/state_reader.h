@@ -1,0 +1,60 @@
+#pragma once
+
+#include <atomic>
+#include <chrono>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "events/database/connection_pool.h"
+#include "events/database/shared_queries.h"
+#include "events/log/cache/log_state.h"
+#include "events/log/cache/lone_writer.h"
+
+namespace writ {
+
+class StaleReads;
+
+/// Reads the newest events of streams from the state in memory. It sees every write, by any
+/// process, that was answered before the read began.
+///
+/// While this process is the only writer, it does not ask the database. Otherwise all waiting reads
+/// share one question for the head, which also returns what has moved and what is not in memory.
+/// Thread-safe.
+class StateReader {
+ public:
+  /// The connections of `pool` have run prepare_state_query. `lone` is null where others may write.
+  StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, LoneWriter* lone);
+
+  /// Throws DeadlineExceeded, StorageUnavailable and StorageError. See also StaleReads.
+  LogState::Found read(const std::vector<std::string>& streams,
+                       std::chrono::steady_clock::time_point deadline);
+
+  /// The same, but perhaps not the newest: for callers whose write will find that out.
+  LogState::Found recall(const std::vector<std::string>& streams,
+                         std::chrono::steady_clock::time_point deadline);
+
+  /// Whether everything in memory is the newest. Ask after looking there.
+  bool is_alone() const;
+
+ private:
+  struct Question;
+  LogState::Found ask(const std::vector<std::string>& streams,
+                      std::chrono::steady_clock::time_point deadline);
+  LogState::Found ask_or_fall_back(const std::vector<std::string>& streams,
+                                   std::chrono::steady_clock::time_point deadline,
+                                   StaleReads& stale);
+  void run(const SharedQueries::Questions& questions,
+           std::chrono::steady_clock::time_point deadline);
+
+  const std::shared_ptr<LogState> state_;
+  ConnectionPool& pool_;
+  LoneWriter* const lone_;
+  std::atomic<int> alone_since_ = 0;  // as `lone_` counts it
+  // Of reads that may be stale: when one last failed, and when the next one may try again.
+  std::atomic<std::chrono::steady_clock::time_point> failed_at_{}, retry_at_{};
+  SharedQueries heads_;  // that ask for nothing else: one answer is for all
+  SharedQueries loads_;
+};
+
+}  // namespace writ

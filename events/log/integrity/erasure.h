@@ -1,0 +1,37 @@
+#pragma once
+
+#include "events/log/log_events.h"
+#include "events/log/stream_kind.h"
+
+namespace writ {
+
+inline constexpr char kErasedPosition[] = "erased_position";  // frozen
+
+/// Erases the payload and the salt of the event at this position, and everything that the database
+/// derived from them. The body of a command of the erasure's kind. The envelope stays, so every
+/// proof remains valid.
+struct Erasure {
+  Position position;
+  bool unindexed = false;  ///< Even if the index `changed_paths` does not yet know what it changed.
+};
+
+/// Why an erasure is rejected.
+enum class ErasureRefused {
+  kNoEvent,    ///< There is none at the position.
+  kOfLog,      ///< The event is about the log itself.
+  kAlready,    ///< It was erased before.
+  kNewest,     ///< It is the current version of its record: change that first.
+  kRebuild,    ///< The settings are being rebuilt, and the new table may still get its content.
+  kUnindexed,  ///< The index `changed_paths` does not know yet what it changed.
+};
+
+/// Whether the content of an event was erased, as seen by the command being decided.
+bool is_erased(Position position, Reader& reader);
+
+/// The name under which the kind is registered.
+inline constexpr char kErasureKind[] = "erasure";
+
+/// Erases the content and records that as an event of the log's stream: both or neither.
+StreamKind erasure_kind();
+
+}  // namespace writ

@@ -1,0 +1,118 @@
+#pragma once
+
+#include <exception>
+#include <functional>
+#include <map>
+#include <optional>
+#include <string>
+#include <unordered_map>
+#include <variant>
+#include <vector>
+
+#include "events/database/connection.h"
+#include "events/log/cache/log_state.h"
+#include "events/log/cache/state_query.h"
+#include "events/log/stream_kind.h"
+#include "events/log/write/append.h"
+
+namespace writ {
+
+/// SQL that begins a transaction and locks the head. Anyone who changes read models and the log in
+/// one transaction must lock the tables first.
+std::string lock_all_sql(const std::vector<StreamKind>& kinds);
+
+/// Answers a command: its outcome, or why it failed without effect.
+using CommandResult = std::variant<Outcome, std::exception_ptr>;
+
+/// One batch of commands, decided in the order in which they came. Each sees the effects of those
+/// before it, and one statement writes all. It decides by the state in memory, or in a transaction
+/// that holds the head's lock.
+class Batch final : public Reader {
+ public:
+  Batch(Connection& connection, const std::vector<StreamKind>& kinds, LogState& state);
+
+  using Results = std::vector<CommandResult>;
+
+  /// Decides all commands by the state in memory, with `now` as the time. Returns nothing when that
+  /// is not enough: a stream is not known, a decision runs SQL, or a rejection may be about a
+  /// command's own retry. `commit` finds out whether the state was current.
+  std::optional<Results> decide(const std::vector<const Command*>& commands, Timestamp now);
+
+  /// Begins a transaction, locks the head, brings the state up to date and decides all commands;
+  /// commits nothing. `check` gets the database's answer and throws when nothing may be written.
+  /// Throws ConnectionLost or StorageError.
+  Results decide_locked(const std::vector<const Command*>& commands,
+                        const std::function<void(const StateRows&)>& check);
+
+  /// Writes and commits what the commands appended. False: the log has moved and nothing was
+  /// written; never after `decide_locked`. After ConnectionLost the outcome is unknown; after
+  /// StorageError nothing is committed. `notify` tells listeners that the log has news.
+  bool commit(bool notify);
+
+  /// The end of the log at which the batch was decided; after the commit, the new end.
+  const AppendPoint& before() const { return before_; }
+  const AppendPoint& after() const { return after_; }
+  /// Whether there is anything to commit.
+  bool writes() const { return !command_ids_.empty() || !remembered_ids_.empty(); }
+  /// What it appended: command ids at consecutive positions.
+  const std::vector<std::string>& command_ids() const { return command_ids_; }
+  /// The ids of all commands whose idempotency keys it remembers.
+  const std::vector<std::string>& remembered_ids() const { return remembered_ids_; }
+  Position first_position() const { return {before_.position.value + 1}; }
+
+  Latest latest(const StreamName& stream) override;
+  LookupRows query(const std::string& sql, const std::vector<std::string>& args) override;
+  void stage(std::vector<NewEvent> events) override;
+  Timestamp now() const override { return now_; }
+
+ private:
+  struct Remembered {
+    std::string fingerprint;           // hex
+    std::optional<Accepted> accepted;  // empty: the events are in the log, at these positions
+    std::string command_id;
+    Position first, last;
+    Timestamp created_at;
+  };
+  using Key = std::pair<std::string, std::string>;
+
+  std::vector<std::string> streams_of(const std::vector<const Command*>& commands);
+  void start_at(AppendPoint head, Timestamp now);
+  Results decide_all(const std::vector<const Command*>& commands);
+  CommandResult decide(const Command& command);
+  void check_it_is_no_retry() const;
+  std::optional<CommandResult> replay(const Command& command);
+  Accepted accept(std::vector<NewEvent> events);
+  void take_back();
+  void append(NewEvent event);
+  void flush(std::size_t rows, bool notify);
+  const StreamKind& kind_of(const Command& command) const;
+
+  Connection& connection_;
+  const std::vector<StreamKind>& kinds_;
+  LogState& state_;
+  bool locked_ = false;
+  AppendPoint before_, after_;  // after_: of what is written
+  Timestamp now_{};
+  Position next_position_;
+
+  std::unordered_map<std::string, Latest> latest_;
+  std::map<const Command*, std::exception_ptr> unloadable_;  // their streams could not be named
+  std::map<Key, Remembered> remembered_;
+
+  std::vector<EventRow> rows_;  // accepted or staged, not yet written
+  std::vector<KeyRow> keys_;    // of accepted commands, not yet written
+  std::vector<std::string> command_ids_, remembered_ids_;
+  std::unordered_map<std::string, Latest> newest_;  // of accepted commands
+
+  // The command being decided.
+  const Command* command_ = nullptr;
+  std::string command_id_;
+  std::vector<AppendedEvent> appended_;
+  std::vector<std::pair<std::string, std::optional<Latest>>> undo_;
+  std::size_t accepted_rows_ = 0;  // rows_ before this index belong to accepted commands
+  NamedState loaded_;              // by itself, since it may be large; the last one only
+  bool savepoint_open_ = false;
+  AppendPoint at_savepoint_;
+};
+
+}  // namespace writ

@@ -1,0 +1,293 @@
+#include "events/log/write/writer_session.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "events/database/migrator.h"
+#include "events/log/cache/lone_writer.h"
+#include "events/log/write/unknown_outcome.h"
+#include "events/log/write/write_check.h"
+
+namespace writ {
+namespace {
+
+constexpr int kTriesWithoutLock = 3;
+constexpr char kDeadlock[] = "40P01";  // e.g. with an older program's rebuild
+
+/// Recorded times never decrease, so this one would push all later ones into the future.
+class ClockAhead : public StorageUnavailable {
+  using StorageUnavailable::StorageUnavailable;
+};
+
+bool fail_all(PendingCommands& batch, const std::exception_ptr& why) {
+  for (PendingCommand& pending : batch) pending.result.set_exception(why);
+  return false;
+}
+
+}  // namespace
+
+WriterSession::WriterSession(SequencerOptions options, std::vector<StreamKind> kinds)
+    : options_(std::move(options)),
+      kinds_(std::move(kinds)),
+      continuity_(options_.keep ? kWayOn : "; if that is meant, start the service again") {
+  try {
+    connect();
+  } catch (const ServerTooOld& e) {
+    throw StartError(e.what());
+  } catch (const StorageError& e) {
+    connection_.reset();
+    const std::string why = why_nothing_can_be_written(e.sqlstate());
+    if (why.empty()) throw StartError(std::string("the log cannot be opened: ") + e.what());
+    report(why, e.what());
+  }
+  started_ = true;
+}
+
+/// If nothing was committed, it tries once more: so a restarted database causes no errors.
+bool WriterSession::flush(PendingCommands& batch) {
+  for (const bool may_retry : {true, false}) {
+    try {
+      connect();
+      if (batch.empty() ? probe() : attempt(batch)) return true;
+      connection_.reset();
+      if (may_retry) continue;
+      throw StorageUnavailable("the database was lost while recording; the change had no effect");
+    } catch (const ConnectionLost& e) {
+      connection_.reset();
+      if (may_retry) continue;
+      report_lost(e);
+    } catch (const StorageError& e) {
+      connection_.reset();
+      if (e.sqlstate() == kDeadlock && may_retry) continue;
+      const std::string why = why_nothing_can_be_written(e.sqlstate());
+      if (why.empty() && !batch.empty()) {
+        options_.warn(std::string("a batch was refused by the database: ") + e.what());
+        return batch.size() > 1 ? flush_singly(batch) : fail_all(batch, std::current_exception());
+      }
+      report(why.empty() ? "the database refuses changes; the service's log says why" : why,
+             e.what());
+    } catch (const ClockAhead& e) {
+      connection_.reset();
+      report(e.what(), e.what());
+    } catch (const std::exception& e) {
+      connection_.reset();
+      if (dynamic_cast<const ServerTooOld*>(&e) != nullptr) {
+        too_old_ = true;
+        stop_writing(e.what());
+      }
+      return fail_all(batch, std::current_exception());
+    }
+    break;
+  }
+  return fail_all(batch, std::make_exception_ptr(StorageUnavailable(status().trouble)));
+}
+
+bool WriterSession::flush_singly(PendingCommands& batch) {
+  bool progress = false;
+  for (PendingCommand& pending : batch) {
+    PendingCommands alone;
+    alone.push_back(std::move(pending));
+    drop_expired(alone);  // The commands before it may have taken long.
+    if (!alone.empty() && flush(alone)) progress = true;
+  }
+  return progress;
+}
+
+bool WriterSession::probe() {
+  check_clock(try_to_write(*connection_, kinds_, !status().trouble.empty()));
+  catch_up();
+  options_.state->forget_the_rest();
+  std::vector<NamedState> none;
+  if (!follow(options_.state->find_known({}, none))) return false;
+  report("", "");
+  return true;
+}
+
+/// False: it certainly committed nothing, and may be tried again on a new connection.
+bool WriterSession::attempt(PendingCommands& batch) {
+  Commands commands;
+  for (const PendingCommand& pending : batch) commands.push_back(&pending.command);
+  Batch::Results results;
+  Written written = write_optimistically(commands, results);
+  for (int tried = 1; written == Written::kLogHasMoved && tried < kTriesWithoutLock; ++tried) {
+    catch_up();
+    written = write_optimistically(commands, results);
+  }
+  if (written == Written::kLogHasMoved || written == Written::kNeedsLock)
+    written = write_locked(commands, results);
+  if (written == Written::kNothing) return false;
+  for (std::size_t i = 0; i < batch.size(); ++i) {
+    if (auto* outcome = std::get_if<Outcome>(&results[i]))
+      batch[i].result.set_value(std::move(*outcome));
+    else
+      batch[i].result.set_exception(std::get<std::exception_ptr>(results[i]));
+  }
+  return true;
+}
+
+WriterSession::Written WriterSession::write_optimistically(const Commands& commands,
+                                                           Batch::Results& results) {
+  if (!clock_offset_) return Written::kNeedsLock;
+  Batch batch(*connection_, kinds_, *options_.state);
+  auto decided = batch.decide(commands, Timestamp(running_time() + *clock_offset_));
+  if (!decided || !follow(batch.before())) return Written::kNeedsLock;
+  results = *std::move(decided);
+  if (batch.writes()) return commit(batch);
+  // A rejection is right only if the state is the newest, and no append checks that.
+  if (options_.alone()) return Written::kYes;
+  catch_up();
+  return options_.state->ask().after == batch.before().position ? Written::kYes
+                                                                : Written::kLogHasMoved;
+}
+
+WriterSession::Written WriterSession::write_locked(const Commands& commands,
+                                                   Batch::Results& results) {
+  Batch batch(*connection_, kinds_, *options_.state);
+  results =
+      batch.decide_locked(commands, [this](const StateRows& rows) { check_clock(rows.clock); });
+  if (!follow(batch.before())) return Written::kNothing;  // `connect` says what is wrong
+  if (batch.writes()) return commit(batch);
+  connection_->exec("ROLLBACK");
+  return Written::kYes;
+}
+
+WriterSession::Written WriterSession::commit(Batch& batch) {
+  const auto begun = std::chrono::steady_clock::now();
+  try {
+    if (!batch.commit(!options_.owns_database)) return Written::kLogHasMoved;
+  } catch (const ConnectionLost& e) {
+    connection_.reset();
+    options_.warn("the database was lost during a commit; finding out what became of it");
+    if (says_wal_is_full(e) || dynamic_cast<const NotReplicated*>(&e) != nullptr) report_lost(e);
+    if (!was_committed(batch, options_.conninfo, options_.patience)) return Written::kNothing;
+  }
+  report("", "");
+  continuity_.advance(batch.after());
+  const std::size_t events = batch.command_ids().size();
+  if (events == 0) return Written::kYes;  // only idempotency keys
+  options_.committed({events, std::chrono::steady_clock::now() - begun, batch.after().position});
+  const std::scoped_lock lock(mutex_);
+  status_.head = batch.after().position;
+  ++status_.batches;
+  status_.events += events;
+  return Written::kYes;
+}
+
+/// If this throws, the caller discards the connection.
+void WriterSession::connect() {
+  if (const std::string why = status().refuses; !why.empty()) throw WritingStopped(why);
+  if (connection_ && connection_->usable()) return;
+  connection_.reset();
+  connection_ = std::make_unique<Connection>(options_.conninfo, Replication::kExplicit);
+  prepare_state_query(*connection_);
+  prepare_tile_queries(*connection_);
+  if (!options_.owns_database && !share_lock_of_writers(*connection_)) {
+    constexpr char kOwned[] =
+        "the database belongs to a running `writ serve`, which writes it alone; start that with "
+        "--database-url to share it";
+    if (started_) throw StorageUnavailable(kOwned);
+    throw StartError(kOwned);
+  }
+  // A read model that this server does not update would be out of date after its first write.
+  for (const pqxx::row& row : connection_->exec("SELECT name FROM projections ORDER BY name"))
+    if (const auto name = row[0].as<std::string>();
+        std::ranges::count(tables_of(kinds_), name) == 0) {
+      too_old_ = true;
+      refuse("this program does not know the read model \"" + name +
+             "\" of the database; use a newer one");
+    }
+  clock_offset_.reset();
+  // These come first: afterwards they could be beyond the head that is read.
+  const std::uint64_t rewinds = options_.state->times_put_back();
+  const std::optional<Checkpoint> last = options_.last_checkpoint();
+  continuity_.advance(options_.state->served_head());
+  connection_->exec(std::string(kByIndex) + kNewEpoch);
+  const TreeHead head = read_tree_head(*connection_);
+  if (const std::string why = continuity_.check(*connection_, head, last); !why.empty())
+    refuse(why);
+  connection_->exec("COMMIT");
+  connection_->confirm_commit(head.size.value);
+  checked_rewinds_ = rewinds;
+  catch_up();
+  continuity_.advance(options_.state->served_head());
+  options_.state->set_in_doubt(false);
+  const std::scoped_lock lock(mutex_);
+  status_.head = std::max(status_.head, head.size);
+}
+
+void WriterSession::catch_up() {
+  const LogState::Question question = options_.state->ask();
+  options_.state->learn(question, fetch_state(*connection_, {{}, question.after}).state);
+}
+
+bool WriterSession::follow(const AppendPoint& head) {
+  return !was_rewound() && continuity_.follow(*connection_, head, options_.last_checkpoint());
+}
+
+void WriterSession::check_clock(Timestamp database_clock) {
+  const ClockCheck::Host host = host_clock();
+  const ClockCheck::Finding found = clock_.check(database_clock, host);
+  {
+    const std::lock_guard lock(mutex_);
+    status_.clock_skew = found.skew;
+  }
+  if (found.worth_a_line)
+    options_.warn("the database's clock minus this host's is " +
+                  std::to_string(found.skew / std::chrono::seconds(1)) + " s");
+  if (found.too_far_ahead && !options_.accept_clock)
+    throw ClockAhead(
+        "the database's clock is over an hour ahead; nothing is recorded until it is right, or the "
+        "service is started with --accept-clock");
+  clock_offset_ = database_clock.time_since_epoch() - host.running;
+}
+
+/// A full WAL disk stays the cause while the database that it crashed is away.
+void WriterSession::report_lost(const ConnectionLost& error) {
+  if (dynamic_cast<const NotReplicated*>(&error) != nullptr)
+    return report(kNoStandby, error.what());
+  const bool full = says_wal_is_full(error) || status().trouble == kWalDiskFull;
+  report(full ? kWalDiskFull : "the database is unavailable", error.what());
+}
+
+/// Sets or clears the reason why writes fail for now, and logs it once.
+void WriterSession::report(const std::string& trouble, const std::string& detail) {
+  std::unique_lock lock(mutex_);
+  if (std::exchange(status_.trouble, trouble) == trouble) return;
+  lock.unlock();
+  options_.warn(trouble.empty() ? "changes can be recorded again" : "cannot record: " + detail);
+}
+
+SequencerStatus WriterSession::status() const {
+  const std::scoped_lock lock(mutex_);
+  return status_;
+}
+
+void WriterSession::refuse(const std::string& why) {
+  if (!started_) throw StartError(why);
+  save_known_head();
+  stop_writing(why);
+  throw WritingStopped(why);
+}
+
+void WriterSession::stop_writing(const std::string& why) {
+  const std::string line = "writing is stopped: " + why;
+  {
+    const std::lock_guard lock(mutex_);
+    if (!status_.refuses.empty()) return;
+    status_.refuses = line;
+    lost_events_ = !too_old_;
+  }
+  options_.warn(line);
+}
+
+void WriterSession::save_known_head() const {
+  const AppendPoint& known = continuity_.known();
+  if (known.position.value == 0 || !options_.keep) return;
+  try {
+    options_.keep(known.position, known.tree.root());
+  } catch (const std::exception& e) {
+    options_.warn("what was acknowledged last cannot be kept: " + std::string(e.what()));
+  }
+}
+
+}  // namespace writ

@@ -1,0 +1,22 @@
+#pragma once
+
+#include "events/database/connection_pool.h"
+#include "events/log/write/sequencer.h"
+#include "service/access/file_recorder.h"
+#include "service/rpc/router.h"
+
+namespace writ {
+
+/// All must outlive the router.
+struct AccessSources {
+  Sequencer& sequencer;
+  ConnectionPool& pool;
+  const Authenticator& authenticator;
+  AccessDirectory& directory;
+  const TokenFileRecorder& file;
+};
+
+/// Serves `writ.identity.v1.AccessService`.
+void register_access_service(Router& router, const AccessSources& sources);
+
+}  // namespace writ

@@ -1,0 +1,42 @@
+#pragma once
+
+#include <functional>
+#include <memory>
+#include <string>
+#include <thread>
+#include <vector>
+
+#include "events/log/write/sequencer.h"
+#include "service/identity/authenticator.h"
+#include "service/identity/directory.h"
+
+namespace writ {
+
+/// Records changes of the token file, once access is kept in the log. Until then it appends
+/// nothing, so that an upgrade alone can be rolled back.
+///
+/// An entry is revoked if this server saw it leave, or if it was recorded from the same host and
+/// path. Others that the file lacks may belong to another server's file.
+class TokenFileRecorder {
+ public:
+  TokenFileRecorder(Sequencer& sequencer, const Authenticator& authenticator,
+                    AccessDirectory& directory, std::function<void(const std::string&)> warn);
+
+  /// The entries of the file that the log does not have yet, by id.
+  std::vector<identity::v1::Principal> unrecorded() const;
+
+ private:
+  void run(const std::stop_token& stop);
+  void record_changes();
+
+  Sequencer& sequencer_;
+  const Authenticator& authenticator_;
+  AccessDirectory& directory_;
+  const std::function<void(const std::string&)> warn_;
+  const std::string source_;
+  std::shared_ptr<const std::vector<Token>> seen_;
+  bool recorded_ = false;  // whether the log has `seen_`
+  std::jthread thread_;
+};
+
+}  // namespace writ

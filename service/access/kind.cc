@@ -1,0 +1,116 @@
+#include "service/access/kind.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "projections/access/restore.h"
+#include "service/access/decision.h"
+#include "service/access/events.h"
+#include "service/access/rights.h"
+#include "service/api/proto_time.h"
+#include "service/identity/principal.h"
+#include "service/rpc/error.h"
+
+namespace writ {
+namespace {
+
+constexpr char kAccessKind[] = "access";
+constexpr std::size_t kBytesPerPrincipal = 1024;
+
+/// An entry without what depends on the server that recorded it, and on when.
+std::string file_entry_content(identity::v1::Principal entry) {
+  entry.mutable_token()->clear_file();
+  for (identity::v1::RoleGrant& grant : *entry.mutable_grants()) grant.clear_granted_at();
+  return entry.SerializeAsString();
+}
+
+bool has_usable_admin(Reader& reader, const std::string& issuer) {
+  return std::ranges::any_of(holders(reader, Role::kAdmin, {}), [&](const Caller& one) {
+    if (!one.credential.empty()) return one.instance == Caller().instance;
+    return !issuer.empty() && (!one.principal.starts_with(kOidcPrincipal) ||
+                               one.principal.starts_with(oidc_principal(issuer, "")));
+  });
+}
+
+void stage_access_change(const AccessCommand& command, const identity::v1::AccessChange& change,
+                         Reader& reader) {
+  if (command.by_operator) return reader.stage(decide_access(change, command.caller, reader));
+  // Not the rights at authentication: an admin who was just revoked must not grant them back.
+  const Caller caller = current_rights(reader, caller_ref(command.caller));
+  std::vector<NewEvent> events = decide_access(change, caller, reader);
+  if (!events.empty() && command.check_protection) command.check_protection(change, reader);
+  reader.stage(std::move(events));
+  const bool revokes = change.has_revoke() || change.has_revoke_token();
+  if (revokes && caller.may(Role::kAdmin, RoleScope::everywhere()) &&
+      !has_usable_admin(reader, command.issuer))
+    throw ConnectError(
+        Code::kFailedPrecondition,
+        "this would remove the last admin on *; grant that role to somebody else first");
+}
+
+Decision decide_access_command(const std::any& body, Reader& reader) {
+  const auto& command = std::any_cast<const AccessCommand&>(body);
+  record_file_tokens(reader, command.in_file);
+  for (const std::string& id : command.left_file)
+    if (auto principal = read_principal(reader, id);
+        principal.has_token() && !principal.token().revoked())
+      reader.stage({token_revocation(std::move(principal))});
+  try {
+    for (const identity::v1::AccessChange& change : command.changes)
+      stage_access_change(command, change, reader);
+  } catch (const ConnectError& e) {
+    return Rejected{e};
+  }
+  std::vector<NewEvent> events;
+  if (!command.restore_event.empty())
+    events.push_back(
+        {{kAccessStream}, command.restore_event, "{}", {}, std::vector<std::string>()});
+  return events;
+}
+
+std::vector<StreamName> access_streams_to_load(const std::any& body) {
+  const auto& command = std::any_cast<const AccessCommand&>(body);
+  std::vector<StreamName> streams;
+  for (const auto& entry : command.in_file) streams.push_back(principal_stream(entry.id()));
+  for (const std::string& id : command.left_file) streams.push_back(principal_stream(id));
+  for (const auto& change : command.changes)
+    if (change.has_grant()) streams.push_back(principal_stream(change.grant().principal()));
+  return streams;
+}
+
+}  // namespace
+
+void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries) {
+  for (identity::v1::Principal entry : entries) {
+    const identity::v1::Principal recorded = read_principal(reader, entry.id());
+    if (recorded.token().revoked() || file_entry_content(recorded) == file_entry_content(entry))
+      continue;
+    for (identity::v1::RoleGrant& grant : *entry.mutable_grants())
+      *grant.mutable_granted_at() = to_proto(reader.now());
+    reader.stage({principal_event(kTokenRecorded, entry)});
+  }
+}
+
+StreamKind access_kind() {
+  StreamKind kind;
+  kind.name = kAccessKind;
+  kind.load = access_streams_to_load;
+  kind.decide = decide_access_command;
+  return kind;
+}
+
+Accepted submit_access(Sequencer& sequencer, AccessCommand access, Command command) {
+  command.kind = kAccessKind;
+  command.bytes = kBytesPerPrincipal *
+                  (1 + access.in_file.size() + access.left_file.size() + access.changes.size());
+  command.actor = access.caller.name;
+  access.caller.attributed = !access.caller.principal.empty();
+  command.detail = access.caller.attribution();
+  command.body = std::move(access);
+  Outcome outcome = sequencer.submit(std::move(command));
+  if (const auto* rejected = std::get_if<Rejected>(&outcome))
+    throw std::any_cast<ConnectError>(rejected->why);
+  return std::get<Accepted>(std::move(outcome));
+}
+
+}  // namespace writ

@@ -1,0 +1,193 @@
+#include "service/app/parts.h"
+
+#include <condition_variable>
+#include <mutex>
+#include "events/database/migrator.h"
+#include "events/log/cache/state_query.h"
+#include "events/log/integrity/continuity.h"
+#include "events/log/read/history.h"
+#include "projections/settings/table.h"
+#include "service/app/kinds.h"
+#include "service/identity/method_access.h"
+#include "service/resources/registry/record_definitions.h"
+#include "service/resources/registry/stale_definitions.h"
+
+namespace writ {
+
+namespace {
+
+constexpr std::size_t kAuditConnections = 4;  // questions about the past at a time
+constexpr std::chrono::milliseconds kLookForTokens{500};
+
+void prepare_reads(Connection& connection) {
+  connection.exec(kByIndex);
+  prepare_state_query(connection);
+  prepare_settings_queries(connection);
+}
+
+SequencerOptions sequencer_options(const ServerOptions& options, const std::string& conninfo,
+                                   CheckpointSigner* signer, const Newest& newest,
+                                   LogMetrics& metrics, LogFollower& follower, OperatorLog& log) {
+  SequencerOptions sequencer;
+  sequencer.conninfo = conninfo;
+  sequencer.batch_limit = options.batch_limit;
+  sequencer.accept_clock = options.accept_clock;
+  sequencer.state = newest.state;
+  sequencer.owns_database = newest.owned != nullptr;
+  sequencer.alone = [&newest] { return newest.events.is_alone(); };
+  sequencer.warn = to_warn(log);
+  sequencer.committed = [&](const CommittedBatch& batch) {
+    metrics.observe(batch);
+    follower.publish(batch.head);
+  };
+  if (signer != nullptr) {
+    sequencer.last_checkpoint = [signer] { return signer->last(); };
+    sequencer.keep = [signer](Position size, const Digest& root) {
+      if (const auto last = signer->last(); !last || last->size < size) signer->sign(size, root);
+    };
+  }
+  return sequencer;
+}
+
+/// Records that callers need tokens, as soon as they do. Tries again while the database is away.
+std::jthread record_tokens(std::string serving, const Authenticator& authenticator) {
+  return std::jthread([serving = std::move(serving), &authenticator](const std::stop_token& stop) {
+    std::mutex mutex;
+    std::unique_lock lock(mutex);
+    std::condition_variable_any stopped;
+    for (;;) {
+      if (!authenticator.anonymous()) {
+        try {
+          Connection connection(serving);
+          return record_need_of_tokens(connection);
+        } catch (const std::exception&) {  // told by those who write
+        }
+      }
+      if (stop.stop_requested()) return;
+      stopped.wait_for(lock, stop, kLookForTokens, [] { return false; });
+    }
+  });
+}
+
+/// Runs before anything is signed or written.
+SharedConfig checked_config(const ServerOptions& options, const std::string& serving,
+                            SharedConfig config) {
+  if (!options.record_config) check_recorded_config(serving, config);
+  return config;
+}
+
+std::vector<Definition> checked_definitions(const ServerOptions& options, const ServerHost& host,
+                                            const std::string& serving) {
+  std::vector<Definition> definitions = host.load_definitions();
+  // With one server, old files can only be a deliberate rollback.
+  if (!host.private_database && !options.revert_definitions)
+    reject_stale_definitions(serving, definitions);
+  return definitions;
+}
+
+ProofSources proof_sources(const ServerOptions& options, ConnectionPool& pool,
+                           Checkpoints& checkpoints, const Authenticator& authenticator) {
+  ProofSources sources{pool, checkpoints};
+  sources.public_log = options.public_log;
+  if (!options.public_log)
+    sources.may_read_log = [&authenticator](const HttpRequest& request) {
+      require_role_everywhere([&](const HttpRequest& one) { return authenticator.identify(one); },
+                              request, Role::kAuditor);
+    };
+  return sources;
+}
+
+std::unique_ptr<ContinuousCheck> continuous_check(const ServerOptions& options,
+                                                  const std::string& serving, OperatorLog& log) {
+  if (options.check_pause.count() == 0) return nullptr;
+  ContinuousCheckOptions check;
+  check.pause = options.check_pause;
+  return std::make_unique<ContinuousCheck>(serving, stream_kinds(), check, to_warn(log));
+}
+
+}  // namespace
+
+Newest::Newest(const ServerOptions& options, const std::string& conninfo, bool private_database)
+    : pool(conninfo, options.read_connections, prepare_reads),
+      state(std::make_shared<LogState>(options.state_memory_bytes / 4 * 3)),
+      owned(private_database ? std::make_unique<LoneWriter>(conninfo) : nullptr),
+      events(state, pool, owned.get()) {
+  if (owned) owned->hold();  // before anybody else can write
+  if (options.read_from == "table")
+    settings = std::make_unique<TableReader>(pool, options.read_connections);
+  else
+    settings = std::make_unique<MemoryReader>(state, events, pool, options.read_connections,
+                                              options.state_memory_bytes / 4);
+}
+
+Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string conninfo,
+             std::vector<std::string> told, OperatorLog& log)
+    : serving(std::move(conninfo)),
+      warnings(std::move(told)),
+      signer(host.open_signer(serving)),
+      limits(host.load_limits()),
+      config(checked_config(options, serving, shared_config(limits, signer.get()))),
+      newest(options, serving, host.private_database),
+      follower(serving),
+      sequencer(
+          sequencer_options(options, serving, signer.get(), newest, log_metrics, follower, log),
+          stream_kinds()),
+      settings(sequencer, *newest.settings, newest.pool),
+      resources(sequencer, newest.events, newest.pool, serving,
+                record_definitions(sequencer, newest.events, serving,
+                                   checked_definitions(options, host, serving),
+                                   options.apply_definitions, options.definitions_reason),
+                limits),
+      type_feed(newest.pool),
+      deletions(resources, newest.pool, to_warn(log)),
+      changed_paths(serving, stream_kinds(), to_warn(log)),
+      audit_pool(serving, kAuditConnections, prepare_tile_queries),
+      checkpoints(
+          audit_pool, signer.get(),
+          [this](const std::string& why) { sequencer.stop_writing(why + kWayOn); }, to_warn(log)),
+      audit({audit_pool, sequencer, changed_paths, stream_kinds(), resources}),
+      expiries(sequencer, audit_pool, follower),
+      origins(audit_pool, changed_paths),
+      apply({*newest.settings, audit_pool, origins}),
+      feed(serving, stream_kinds(), follower),
+      consumers{serving, follower, [this] { return sequencer.status().refuses; },
+                [&log](const std::string& line) { log.tell(line); }},
+      flyte(options.flyte, consumers),
+      webhooks(options.webhooks, consumers, stream_kinds()),
+      probe(serving),
+      check(continuous_check(options, serving, log)),
+      directory({.conninfo = serving,
+                 .max_staleness = options.stale_reads,
+                 .is_head =
+                     [this](Position known) {
+                       return newest.state->ask().after == known && newest.events.is_alone();
+                     },
+                 .warn = to_warn(log)}),
+      authenticator(options.identity, directory, to_warn(log)),
+      file_recorder(sequencer, authenticator, directory, to_warn(log)),
+      tokens_recorder(record_tokens(serving, authenticator)),
+      admin{serving, sequencer, checkpoints, audit_pool, changed_paths, stream_kinds()},
+      proofs(proof_sources(options, audit_pool, checkpoints, authenticator)),
+      health{probe,
+             sequencer,
+             host.version,
+             host.commit,
+             warnings,
+             [this] { return check ? check->status().differences : 0; },
+             [this] { return !authenticator.trouble().empty(); },
+             stopping,
+             [this] {
+               return config_monitor ? config_monitor->mismatches() : std::vector<std::string>();
+             },
+             [this, limit = options.stale_reads] {
+               return limit.count() > 0 &&
+                      std::chrono::steady_clock::now() - limit < newest.state->current_at();
+             },
+             host.wal_is_full} {
+  newest.state->when_log_changes([this] {
+    newest.settings->forget();
+    apply.forget();
+  });
+}
+
+}  // namespace writ

@@ -1,0 +1,132 @@
+// Reviews a change to locks, exceptions or protection, and applies or proposes it.
+
+import {chainOf, refresh, scopeKey, scopeText, to} from './address.js';
+import {applyChanges} from './api.js';
+import {h} from './dom.js';
+import {applied} from './edits.js';
+import {notice} from './notice.js';
+import {differences, nameOf, scopeLink} from './parts.js';
+import {entryOf, schema, settingOf} from './schema.js';
+import {texts} from './texts.js';
+
+const SHOWN_EFFECTS = 10;
+const HOURS = [1, 8, 24, 48, 168, 720];
+
+let roles = [];
+/** @param {{roles: {role: string, scopes: string[]}[]}} me */
+export function useRolesOf(me) {
+  roles = me.roles;
+}
+/** @param {string} scope */
+const isAdmin = (scope) => roles.some(({role, scopes}) => role === 'admin' && scopes.some((one) => one === '*' || chainOf(scope).includes(one)));
+
+/**
+ * @param {{key: object, leaves: object[]}[]} diffs
+ * @return {HTMLElement[]}
+ */
+export const scopeDiffs = (diffs) => diffs.map(({key, leaves}) => h('div', {class: 'scope-diff'}, scopeLink(scopeText(key)), differences({leaves})));
+
+/**
+ * What to add to a form whose change needs approval.
+ * @param {string} scope
+ * @param {string} blocked The server's explanation.
+ * @return {unknown[]}
+ */
+export const approvalFields = (scope, blocked) => [
+  h('p', {class: 'past'}, blocked.replace(/ Use --propose.*/, '').replace(/^an? |^changing|^(un)?locking/, (word) => word[0].toUpperCase() + word.slice(1))),
+  isAdmin(scope) && h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'emergency', onchange: ({target}) => {
+    target.form.querySelector('.primary').textContent = target.checked ? texts.guard.applyNow : texts.guard.propose;
+  }}), texts.guard.emergency)];
+
+/**
+ * Sends one scope's change, and shows the outcome. Throws ApiError.
+ * @param {object} change
+ * @param {FormData} form
+ * @param {boolean} isBlocked
+ */
+export async function submitChange(change, form, isBlocked) {
+  const emergency = isBlocked && form.has('emergency');
+  const {proposal} = await applyChanges({changes: [change], emergency, propose: isBlocked && !emergency}, form.get('reason').trim());
+  if (proposal) history.pushState(null, '', to(`proposals/${proposal}`, {at: ''}));
+  refresh();
+  notice(proposal ? texts.guard.proposed(proposal) : texts.guard.saved);
+}
+
+/**
+ * @param {string} scope
+ * @param {string} title
+ * @param {(form: FormData) => object} changeOf The ScopeChange that the form's fields ask for.
+ * @param {AbortSignal} signal
+ * @param {unknown[]} [fields]
+ * @return {Promise<boolean>} Whether it was sent.
+ */
+export function reviewGuard(scope, title, changeOf, signal, fields = []) {
+  const [preview, trouble] = [h('div', {class: 'stack'}), h('p', {class: 'wrong', role: 'alert'})];
+  const send = h('button', {class: 'primary', disabled: true}, texts.save);
+  let shown;
+  let latest;
+  const showPreview = async () => {
+    const change = latest = {key: scopeKey(scope), ...changeOf(new FormData(form))};
+    send.disabled = true;
+    const {diffs = [], effects = [], nextCursor, blocked, message} = await applyChanges({changes: [change], dryRun: true}).catch((error) => error);
+    if (change !== latest) return;
+    shown = {change, blocked};
+    trouble.textContent = message ?? '';
+    preview.replaceChildren(message ? '' : h('div', {class: 'stack'}, differences({leaves: diffs[0]?.leaves, type: 'settings.'}),
+        h('p', {class: 'hint'}, texts.guard.affects(effects.length, Boolean(nextCursor))), scopeDiffs(effects.slice(0, SHOWN_EFFECTS)),
+        blocked && approvalFields(scope, blocked)));
+    send.textContent = blocked ? texts.guard.propose : texts.save;
+    send.disabled = Boolean(message);
+  };
+  let sending = Promise.resolve(false);
+  const submit = (event) => {
+    event.preventDefault();
+    form.inert = true;
+    sending = submitChange(shown.change, new FormData(form), Boolean(shown.blocked)).then(() => true, (error) => {
+      trouble.textContent = error.message;
+      return form.inert = false;
+    });
+  };
+  const form = h('form', {onsubmit: submit}, h('h2', {id: 'guard-review'}, title),
+      fields.length > 0 && h('div', {class: 'stack', oninput: showPreview}, fields), preview, trouble,
+      h('div', {class: 'field'}, h('label', {for: 'guard-reason'}, texts.reason), h('input', {id: 'guard-reason', name: 'reason', required: true, maxlength: 1000, autocomplete: 'off'})),
+      h('div', {class: 'row'}, send, h('button', {type: 'button', onclick: () => dialog.close()}, texts.back)));
+  const dialog = h('dialog', {class: 'review', 'aria-labelledby': 'guard-review'}, form);
+  document.body.append(dialog);
+  dialog.showModal();
+  signal.addEventListener('abort', () => dialog.close());
+  if (!form.querySelector('[name=value]:invalid')) showPreview();
+  return new Promise((done) => dialog.addEventListener('close', () => {
+    dialog.remove();
+    done(sending);
+  }));
+}
+
+/**
+ * @param {string} name
+ * @param {string} label
+ * @param {[number, string][]} options
+ * @param {number} chosen
+ * @return {HTMLElement}
+ */
+export const choiceField = (name, label, options, chosen) => h('div', {class: 'field'}, h('label', {for: `guard-${name}`}, label),
+    h('select', {id: `guard-${name}`, name}, options.map(([value, text]) => h('option', {value, selected: value === chosen}, text))));
+
+/**
+ * @param {string} scope
+ * @param {string} path
+ * @param {AbortSignal} signal
+ * @param {{value: unknown, message: string}} [refused] The write that a lock refused.
+ * @return {Promise<boolean>} Whether it was sent.
+ */
+export async function askForException(scope, path, signal, refused) {
+  const known = await schema();
+  const type = entryOf(path) === null ? settingOf(known, path).type : 'string';
+  const typed = (text) => (type === 'bool' ? {true: true, false: false}[text] ?? text : type === 'accelerator' ? {device: text} : text);
+  const changeOf = (form) => ({grant: {duration: `${form.get('hours') * 3600}s`,
+    values: applied({}, new Map([[path, {after: refused ? refused.value : typed(form.get('value').trim())}]]), known)}});
+  return reviewGuard(scope, texts.guard.exceptionFor(nameOf(scope)), changeOf, signal, [
+    refused ? h('p', {role: 'alert'}, refused.message.replace(/ Ask an admin.*/, ''))
+        : h('div', {class: 'field'}, h('label', {for: 'guard-value'}, path), h('input', {id: 'guard-value', name: 'value', required: true, autocomplete: 'off'})),
+    choiceField('hours', texts.guard.duration, HOURS.map((hours) => [hours, texts.guard.hours(hours)]), 48)]);
+}

@@ -1,0 +1,98 @@
+// The list of proposals and guardrails, and the review of one proposal.
+
+import {here, refresh, scopeText, to, toChange, toSetting} from './address.js';
+import {call, nullFor} from './api.js';
+import {fill, h} from './dom.js';
+import {mayEdit} from './editing.js';
+import {saidAt} from './edits.js';
+import {scopeDiffs} from './guard_dialog.js';
+import {guardsAround} from './guards.js';
+import {scopeLink} from './parts.js';
+import {brief, leafOf} from './schema.js';
+import {texts} from './texts.js';
+import {absolute, moment} from './time.js';
+
+const SERVICE = 'writ.guard.v1.ProposalService/';
+
+/** @typedef {{signal: AbortSignal, params: URLSearchParams, schema: object, me: object}} Context */
+/** @typedef {{title: string, content: unknown[], isAlwaysNow: boolean}} Screen */
+
+/** @param {{state: string, approvers?: string[], approvalsNeeded: number}} proposal */
+const stateText = ({state, approvers = [], approvalsNeeded}) =>
+  texts.guard.closed[state.split('_').at(-1)] ?? texts.guard.waiting(approvers.length, approvalsNeeded);
+
+/**
+ * @param {string} title
+ * @param {string[]} columns
+ * @param {unknown[][]} rows
+ * @param {unknown} [links]
+ */
+const section = (title, columns, rows, links) => h('section', {'aria-label': title, class: 'guard-list'}, h('div', {class: 'heading'}, h('h2', {}, title), links),
+    rows.length === 0 ? h('p', {class: 'hint'}, texts.guard.none) : h('table', {class: 'list'}, h('thead', {}, h('tr', {}, columns.map((name) => h('th', {scope: 'col'}, name)))),
+        h('tbody', {}, rows.map((cells) => h('tr', {}, cells.map((cell) => h('td', {}, cell)))))));
+
+/**
+ * @param {Context} context
+ * @return {Promise<Screen>}
+ */
+async function guardrails({signal, params, schema}) {
+  const all = params.has('all');
+  const [guards, page] = await Promise.all([guardsAround('', signal),
+    call(`${SERVICE}ListProposals`, {all, cursor: params.get('before')}, signal).catch(nullFor('permission_denied'))]);
+  const rows = (field, more) => [...guards].flatMap(([scope, guard]) => (guard[field] ?? []).map((one) =>
+    [scopeLink(scope), h('a', {class: 'path', href: toSetting(leafOf(one.path), scope)}, one.path), ...more(one)]));
+  return {title: texts.guard.title, isAlwaysNow: true, content: [h('h1', {}, texts.guard.title),
+    page && section(texts.guard.proposals, [texts.reason, texts.scope, texts.guard.proposer, texts.guard.state], (page.proposals ?? []).map((one) => [
+      h('a', {href: to(`proposals/${one.number}`)}, `${one.number}: ${one.reason}`),
+      one.scopes.length === 1 ? scopeLink(scopeText(one.scopes[0])) : texts.scopes(one.scopes.length), [one.proposer, ', ', moment(one.created)], stateText(one)]),
+    [h('a', {href: here({all: !all && 'yes', before: ''})}, all ? texts.guard.onlyOpen : texts.guard.alsoClosed),
+      page.nextCursor && h('a', {href: here({before: page.nextCursor})}, texts.guard.more)]),
+    section(texts.guard.exceptions, [texts.scope, texts.setting, texts.value, texts.lastChange], rows('exceptions', (one) => [
+      [h('code', {}, brief(saidAt(one.value, one.path, schema))), ' ', fill(texts.guard.until, {time: absolute(new Date(one.expires))})],
+      one.grantedBy && [h('b', {}, one.grantedBy), ' ', h('q', {}, one.reason)]])),
+    section(texts.guard.locks, [texts.scope, texts.setting], rows('locks', () => [])),
+    section(texts.guard.protection, [texts.scope, texts.guard.approvals], [...guards].filter(([, one]) => one.approvals).map(([scope, one]) => [scopeLink(scope), one.approvals])),
+  ]};
+}
+
+/**
+ * @param {string} number
+ * @param {string} [obstacle] Why the reader cannot approve.
+ */
+function reviewForm(number, obstacle) {
+  const trouble = h('p', {class: 'wrong', role: 'alert'});
+  const comment = h('input', {id: 'comment', maxlength: 1000, autocomplete: 'off'});
+  const send = (method) => () => call(SERVICE + method, {number}, undefined, comment.value.trim()).then(refresh, (error) => {
+    trouble.textContent = error.message;
+  });
+  return h('section', {class: 'card stack'}, h('div', {class: 'field'}, h('label', {for: 'comment'}, texts.guard.comment), comment), trouble,
+      h('div', {class: 'row'}, !obstacle && h('button', {type: 'button', class: 'primary', onclick: send('ApproveProposal')}, texts.guard.approve),
+          h('button', {type: 'button', onclick: send('RejectProposal')}, texts.guard.reject)), obstacle && h('p', {class: 'hint'}, obstacle));
+}
+
+/**
+ * @param {Context} context
+ * @param {string} [number]
+ * @return {Promise<Screen>}
+ */
+export async function proposals(context, number) {
+  if (!number) return guardrails(context);
+  const {proposal, diffs, effects = [], nextCursor, stale, moved, blocked} =
+      await call(`${SERVICE}GetProposal`, {number, cursor: context.params.get('after')}, context.signal);
+  const isOpen = proposal.state === 'PROPOSAL_STATE_OPEN';
+  const card = (title, ...content) => h('section', {class: 'card stack'}, h('h2', {}, title), content);
+  return {title: texts.guard.proposal(number), isAlwaysNow: true, content: [
+    h('div', {class: 'title'}, h('p', {class: 'over'}, h('span', {class: `badge ${isOpen ? 'is-exception' : ''}`}, stateText(proposal)), ' ',
+        isOpen && fill(texts.guard.until, {time: absolute(new Date(proposal.expires))})),
+    h('h1', {}, texts.guard.proposal(number)),
+    h('p', {class: 'lead'}, h('b', {}, proposal.proposer), ', ', h('a', {href: toChange(number)}, moment(proposal.created)),
+        proposal.approvers && `; ${texts.guard.approvedBy(proposal.approvers.join(', '))}`),
+    h('blockquote', {}, proposal.reason),
+    (proposal.closingReason || proposal.state === 'PROPOSAL_STATE_REJECTED') && h('p', {}, `${stateText(proposal)}: `, h('b', {}, proposal.closedBy), ' ',
+        proposal.closingReason && h('q', {}, proposal.closingReason))),
+    card(texts.guard.difference, diffs ? scopeDiffs(diffs) : h('p', {class: 'hint'}, texts.erased)),
+    stale ? card(texts.guard.stale, h('p', {}, stale), moved && scopeDiffs([moved]))
+        : isOpen && card(texts.guard.affects(effects.length, Boolean(nextCursor)), scopeDiffs(effects), nextCursor && h('a', {href: here({after: nextCursor})}, texts.guard.more)),
+    isOpen && proposal.scopes.every((key) => mayEdit(context.me, scopeText(key))) && reviewForm(number, stale ? texts.guard.stale : blocked),
+  ]};
+}

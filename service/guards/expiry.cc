@@ -1,0 +1,86 @@
+#include "service/guards/expiry.h"
+
+#include <algorithm>
+#include <condition_variable>
+#include <mutex>
+
+#include "projections/settings/chain_cache.h"
+#include "projections/settings/guards.h"
+#include "schema/json/protojson.h"
+#include "schema/settings/guard_diff.h"
+
+namespace writ {
+namespace {
+
+constexpr char kExpiryKind[] = "expiry";
+constexpr std::size_t kExpiryBatch = 256;
+constexpr std::chrono::seconds kExpiryInterval{1};
+constexpr std::chrono::seconds kExpiryTimeout{2};
+
+std::vector<NewEvent> expire_exceptions(const ScopeKey& key, Reader& reader) {
+  const Latest latest = reader.latest(guard_stream(key));
+  if (!latest) return {};
+  const auto before = parse_policy<guard::v1::Guard>(latest->payload);
+  guard::v1::Guard after = before;
+  after.clear_exceptions();
+  for (const guard::v1::Exception& exception : before.exceptions())
+    if (expiry_of(exception) > reader.now()) *after.add_exceptions() = exception;
+  const auto leaves = diff_guards(before, after);
+  if (leaves.empty()) return {};
+  return {{guard_stream(key), kGuardExpired, write_json(after), {}, indexed_paths(leaves)}};
+}
+
+}  // namespace
+
+StreamKind expiry_kind() {
+  StreamKind kind;
+  kind.name = kExpiryKind;
+  kind.load = [](const std::any& body) {
+    return std::vector<StreamName>{guard_stream(std::any_cast<const ScopeKey&>(body))};
+  };
+  kind.decide = [](const std::any& body, Reader& reader) -> Decision {
+    return expire_exceptions(std::any_cast<const ScopeKey&>(body), reader);
+  };
+  return kind;
+}
+
+ExpiryWorker::ExpiryWorker(Sequencer& sequencer, ConnectionPool& pool, const LogFollower& follower)
+    : sequencer_(sequencer),
+      pool_(pool),
+      follower_(follower),
+      thread_([this](const std::stop_token& stop) { work(stop); }) {}
+
+Timestamp ExpiryWorker::expire_due(const std::stop_token& stop) {
+  const auto deadline = [] { return std::chrono::steady_clock::now() + kExpiryTimeout; };
+  const std::vector<NextExpiry> next = pool_.read(
+      deadline(), [](Connection& connection) { return next_expiries(connection, kExpiryBatch); });
+  for (const NextExpiry& one : next) {
+    if (one.time > wall_clock() || stop.stop_requested()) break;
+    Command command;
+    command.kind = kExpiryKind;
+    command.body = one.key;
+    command.actor = "writ";
+    command.deadline = deadline();
+    sequencer_.submit(std::move(command));
+  }
+  return next.empty() ? Timestamp::max() : next.front().time;
+}
+
+void ExpiryWorker::work(const std::stop_token& stop) {
+  std::mutex mutex;
+  std::unique_lock lock(mutex);
+  std::condition_variable_any stopped;
+  Position seen;
+  Timestamp due = Timestamp::max();
+  while (!stopped.wait_for(lock, stop, kExpiryInterval, [&] { return stop.stop_requested(); })) {
+    const Position head = follower_.head();
+    if (head == seen && wall_clock() < due) continue;
+    try {
+      due = expire_due(stop);
+      seen = head;
+    } catch (const std::exception&) {  // writers report an outage; the next round retries
+    }
+  }
+}
+
+}  // namespace writ

@@ -1,0 +1,31 @@
+#pragma once
+
+#include <thread>
+
+#include "events/database/connection_pool.h"
+#include "events/log/read/follower.h"
+#include "events/log/write/sequencer.h"
+
+namespace writ {
+
+/// Removes a guard's expired exceptions, in one event. Its command is a ScopeKey.
+StreamKind expiry_kind();
+
+/// Appends `guard.expired` for watchers. Reads do not depend on it, and any number of servers may
+/// run it. It queries only after the log has moved, or when an exception is due.
+class ExpiryWorker {
+ public:
+  ExpiryWorker(Sequencer& sequencer, ConnectionPool& pool, const LogFollower& follower);
+
+ private:
+  void work(const std::stop_token& stop);
+  /// Returns when the next one is due.
+  Timestamp expire_due(const std::stop_token& stop);
+
+  Sequencer& sequencer_;
+  ConnectionPool& pool_;
+  const LogFollower& follower_;
+  std::jthread thread_;
+};
+
+}  // namespace writ

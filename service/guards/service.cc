@@ -1,0 +1,108 @@
+#include "service/guards/service.h"
+
+#include <algorithm>
+#include <map>
+
+#include "projections/settings/guards.h"
+#include "projections/settings/table.h"
+#include "schema/json/stable_bytes.h"
+#include "service/api/requests.h"
+#include "service/audit/changes.h"
+#include "service/audit/point.h"
+#include "service/guards/effects.h"
+#include "service/guards/proposals.h"
+#include "service/guards/queries.h"
+#include "service/guards/requests.h"
+#include "service/settings/protection.h"
+#include "service/settings/submit.h"
+
+namespace writ {
+namespace {
+
+namespace gv = guard::v1;
+
+gv::ApplyChangesResponse preview_set(const GuardSources& sources, const RequestContext& context,
+                                     const gv::ApplyChangesRequest& request, ChangeSet set) {
+  ChangePlan plan = dry_run_changes(sources.sequencer, context, std::move(set));
+  gv::ApplyChangesResponse response;
+  response.set_next_cursor(
+      list_effects(sources.tables, context, plan, request.cursor(), response.mutable_effects()));
+  if (!request.propose())
+    response.set_blocked(why_blocked(plan, context.caller, request.emergency()));
+  for (auto& [name, diff] : plan.diffs) {
+    if (const ScopeKey key = scope_key(diff.key()); !context.caller.may(Role::kEditor, key))
+      response.set_blocked("applying this needs the role editor on " + scope_text(key));
+    if (request.cursor().empty()) *response.add_diffs() = std::move(diff);
+  }
+  return response;
+}
+
+gv::ApplyChangesResponse written_by(const Accepted& accepted) {
+  gv::ApplyChangesResponse response;
+  response.set_position(number(accepted.position));
+  std::map<std::string, gv::WrittenScope> scopes;
+  for (const AppendedEvent& event : accepted.events) {
+    const std::string& stream = event.stream.value;
+    const auto version = static_cast<std::uint64_t>(event.version.value);
+    if (stream.starts_with(kSettingsStreamPrefix))
+      scopes[stream.substr(kSettingsStreamPrefix.size())].set_version(version);
+    if (stream.starts_with(kGuardStreamPrefix))
+      scopes[stream.substr(kGuardStreamPrefix.size())].set_guard_version(version);
+  }
+  for (auto& [name, scope] : scopes) {
+    *scope.mutable_key() = settings_key(parse_storage_key(name), "");
+    *response.add_written() = std::move(scope);
+  }
+  return response;
+}
+
+gv::ApplyChangesResponse apply_set(const GuardSources& sources, const RequestContext& context,
+                                   const gv::ApplyChangesRequest& request) {
+  const ScopeChanges changes = checked_changes(context, request);
+  ChangeSet set = to_change_set(changes);
+  set.parsed = sources.reader.parsed_events();
+  set.emergency = request.emergency();
+  if (request.has_base_position())
+    set.base = checked_position(request.base_position(),
+                                sources.tables.read(context.deadline, read_head).position,
+                                "base_position");
+  if (request.propose() ||
+      std::ranges::any_of(changes, [](const auto& one) { return one.approvals() > 0; }))
+    set.file_tokens = sources.token_file.unrecorded();
+  if (request.dry_run()) return preview_set(sources, context, request, std::move(set));
+  std::string fingerprint = command_fingerprint("ApplyChanges", {}, {}, stable_bytes(request));
+  if (request.propose()) {
+    gv::ProposalContent content;
+    *content.mutable_changes() = changes;
+    gv::ApplyChangesResponse response;
+    response.set_proposal(open_proposal(sources.sequencer, context, std::move(content),
+                                        std::move(set), std::move(fingerprint)));
+    return response;
+  }
+  return written_by(
+      submit_changes(sources.sequencer, context, std::move(set), std::move(fingerprint)));
+}
+
+}  // namespace
+
+void register_guard_service(Router& router, const GuardSources& sources) {
+  const auto serve =
+      [&]<class Request, class Response>(
+          const char* service, const char* name,
+          Response (*handle)(const GuardSources&, const RequestContext&, const Request&)) {
+        router.unary<Request, Response>(
+            find_method(Request::descriptor(), service, name),
+            [sources, handle](const RequestContext& context, const Request& request) {
+              return handle(sources, context, request);
+            });
+      };
+  serve("GuardService", "ApplyChanges", apply_set);
+  serve("GuardService", "Resolve", resolve_scopes);
+  serve("GuardService", "ListGuards", list_visible_guards);
+  serve("ProposalService", "ListProposals", list_proposals);
+  serve("ProposalService", "GetProposal", get_proposal);
+  serve("ProposalService", "ApproveProposal", approve_proposal);
+  serve("ProposalService", "RejectProposal", reject_proposal);
+}
+
+}  // namespace writ

@@ -1,0 +1,112 @@
+#include "service/identity/callers.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "schema/text/quote.h"
+#include "service/rpc/error.h"
+
+namespace writ {
+namespace {
+
+constexpr std::size_t kGroupsInMessage = 10;
+
+[[noreturn]] void reject_suspended() {
+  throw ConnectError(Code::kPermissionDenied,
+                     "access is suspended because the log was restored from a backup; an operator "
+                     "must run `writ confirm-access`");
+}
+
+[[noreturn]] void reject_revoked() {
+  throw ConnectError(Code::kUnauthenticated, "the token is not known here, or was revoked");
+}
+
+void check_not_expired(const Caller& caller) {
+  if (caller.expires &&
+      *caller.expires <= std::chrono::floor<Timestamp::duration>(std::chrono::system_clock::now()))
+    throw ConnectError(Code::kUnauthenticated, "the token has expired; ask for a new one");
+}
+
+[[noreturn]] void reject_without_role(const Caller& caller, const OidcIdentity& identity) {
+  std::string text =
+      "the user " + caller.name + " (subject " + quote(identity.subject) + ") has no role: ";
+  if (!identity.groups_warning.empty())
+    throw ConnectError(Code::kPermissionDenied, text + identity.groups_warning);
+  text += "ask an admin to run `writ grant`. The JWT's groups are [";
+  for (std::size_t i = 0; i < std::min(identity.groups.size(), kGroupsInMessage); ++i)
+    text.append(i == 0 ? "" : ", ").append(quote_start(identity.groups[i], 80));
+  throw ConnectError(Code::kPermissionDenied,
+                     text + (identity.groups.size() > kGroupsInMessage ? ", ...]" : "]"));
+}
+
+std::string actor_of_jwt(const OidcIdentity& identity) {
+  const std::string& name = identity.user.empty() ? identity.subject : identity.user;
+  // The server's own actors must not be impersonated.
+  const bool reserved =
+      name == "anonymous" || name.starts_with("operator:") || name.starts_with("writ:");
+  return reserved ? "~" + name : name;
+}
+
+}  // namespace
+
+Caller caller_of_file_token(AccessDirectory& directory, const Token& token) {
+  check_not_expired(token.caller);
+  const AccessDirectory::Status status = directory.current();
+  Caller caller = token.caller;
+  if (!status.recorded) return caller;
+  caller.attributed = true;
+  // A token made after the restore cannot have lost a revocation, and is the way in meanwhile.
+  if (status.suspended && token.created <= *status.suspended) reject_suspended();
+  if (const auto recorded = directory.find(caller.principal)) {
+    if (recorded->revoked) reject_revoked();
+    check_not_expired(recorded->caller);
+    if (!std::ranges::all_of(caller.grants, [&](const Grant& one) {
+          return recorded->caller.may(one.role, one.scope);
+        })) {
+      caller.grants = recorded->caller.grants;
+      std::erase_if(caller.grants,
+                    [&](const Grant& one) { return !token.caller.may(one.role, one.scope); });
+    }
+  }
+  return caller;
+}
+
+Caller caller_of_issued_token(AccessDirectory& directory, const std::string& secret_sha256) {
+  if (!directory.find_by_secret(secret_sha256)) directory.catch_up();  // it may be new
+  const AccessDirectory::Status status = directory.current();
+  const auto found = directory.find_by_secret(secret_sha256);
+  if (!found) reject_revoked();
+  if (status.suspended) reject_suspended();
+  check_not_expired(found->caller);
+  return found->caller;
+}
+
+Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
+                     const OidcIdentity& identity) {
+  if (directory.current().suspended) reject_suspended();
+  Caller caller;
+  caller.name = caller.person_name = actor_of_jwt(identity);
+  caller.principal = caller.person = oidc_principal(issuer, identity.subject);
+  caller.is_person = caller.attributed = true;
+  caller.issued = identity.issued;
+  caller.expires = identity.expires;
+  const auto add = [&](const AccessDirectory::Entry& entry) {
+    if (!entry) return;
+    if (entry->signs_out(caller))
+      throw ConnectError(Code::kUnauthenticated,
+                         "the JWT was revoked by an admin; sign in again in a minute");
+    caller.grants.insert(caller.grants.end(), entry->caller.grants.begin(),
+                         entry->caller.grants.end());
+  };
+  add(directory.find(caller.principal));
+  if (!identity.user.empty())
+    add(directory.find(caller.groups.emplace_back(user_principal(identity.user))));
+  for (const auto& group : directory.find_groups(identity.groups)) {
+    caller.groups.push_back(group->caller.principal);
+    add(group);
+  }
+  if (caller.grants.empty()) reject_without_role(caller, identity);
+  return caller;
+}
+
+}  // namespace writ

@@ -1,0 +1,179 @@
+#include "service/identity/directory.h"
+
+#include <algorithm>
+#include <utility>
+
+#include "events/log/cache/stale_reads.h"
+#include "projections/policies/table.h"
+#include "service/rpc/error.h"
+#include "writ/identity/v1/access.pb.h"
+
+namespace writ {
+namespace {
+
+constexpr std::chrono::milliseconds kDirectoryPollInterval{200};
+constexpr std::chrono::milliseconds kRevocationDelay{1000};
+constexpr std::chrono::seconds kDirectoryWait{3};
+constexpr std::chrono::seconds kDirectoryPollTimeout{2};
+constexpr std::chrono::seconds kDirectoryLoadTimeout{64};
+
+struct LogReplaced : std::runtime_error {
+  LogReplaced()
+      : std::runtime_error(
+            "the log has lost events, perhaps revocations; see `writ accept-log` and `writ "
+            "confirm-access`") {}
+};
+
+Timestamp last_operator_action(const RestoreState& state) {
+  return std::max(state.restored_at, state.confirmed_at);
+}
+
+}  // namespace
+
+AccessDirectory::AccessDirectory(DirectoryOptions options)
+    : options_(std::move(options)),
+      pool_(options_.conninfo, 1, [](Connection&) {}),
+      thread_([this](const std::stop_token& stop) { follow(stop); }) {}
+
+AccessDirectory::Status AccessDirectory::current() {
+  const auto oldest = Clock::now() - (StaleReads::current() != nullptr
+                                          ? std::max(options_.max_staleness, kRevocationDelay)
+                                          : kRevocationDelay);
+  const auto usable = [&] { return verified_ && (!status_.recorded || *verified_ >= oldest); };
+  std::unique_lock lock(mutex_);
+  if (!usable()) await_poll(lock);
+  if (usable()) return status_;
+  throw ConnectError(Code::kUnavailable,
+                     "the server cannot check for revoked access: " +
+                         (failure_.empty() ? "the database is slow; try again" : failure_));
+}
+
+void AccessDirectory::catch_up() {
+  std::unique_lock lock(mutex_);
+  if (failure_.empty()) await_poll(lock);
+}
+
+void AccessDirectory::await_poll(std::unique_lock<std::mutex>& lock) {
+  const auto asked = Clock::now();
+  wanted_ = true;
+  wake_.notify_one();
+  polled_.wait_for(lock, kDirectoryWait, [&] { return attempted_ >= asked; });
+}
+
+AccessDirectory::Entry AccessDirectory::find(const std::string& id) {
+  const std::scoped_lock lock(mutex_);
+  const auto found = by_id_.find(id);
+  return found == by_id_.end() ? nullptr : found->second;
+}
+
+AccessDirectory::Entry AccessDirectory::find_by_secret(const std::string& secret_sha256) {
+  const std::scoped_lock lock(mutex_);
+  const auto found = by_secret_.find(secret_sha256);
+  return found == by_secret_.end() ? nullptr : found->second;
+}
+
+std::vector<AccessDirectory::Entry> AccessDirectory::find_groups(
+    const std::vector<std::string>& names) {
+  std::vector<Entry> groups;
+  std::string id;
+  const std::scoped_lock lock(mutex_);
+  for (const std::string& name : names)
+    if (const auto found = by_id_.find(id.assign(kGroupPrincipal).append(name));
+        found != by_id_.end())
+      groups.push_back(found->second);
+  return groups;
+}
+
+std::vector<std::string> AccessDirectory::tokens_of_file(const std::string& file) {
+  std::vector<std::string> ids;
+  const std::scoped_lock lock(mutex_);
+  for (const auto& [id, entry] : by_id_)
+    if (entry->file == file && !entry->revoked) ids.push_back(id);
+  return ids;
+}
+
+bool AccessDirectory::has_permanent_admin() {
+  const std::scoped_lock lock(mutex_);
+  return std::ranges::any_of(by_id_, [](const auto& one) {
+    const Caller& caller = one.second->caller;
+    return !caller.expires && caller.may(Role::kAdmin, RoleScope::everywhere());
+  });
+}
+
+void AccessDirectory::follow(const std::stop_token& stop) {
+  std::unique_lock lock(mutex_);
+  wake_.wait(lock, stop, [this] { return wanted_; });
+  // Short, so that a dead connection is replaced soon. It grows when there is much to load.
+  std::chrono::seconds timeout = kDirectoryPollTimeout;
+  while (!stop.stop_requested()) {
+    wanted_ = false;
+    const bool loaded = verified_.has_value();
+    const auto began = Clock::now();
+    lock.unlock();
+    std::string failure, cause;
+    bool loading = false;
+    try {
+      if (!loaded || !options_.is_head(mark_.position))
+        pool_.read(began + timeout, [&](Connection& connection) {
+          const LogProgress progress = read_progress(connection, mark_);
+          loading = !progress.continues || progress.head.position != mark_.position;
+          if (loading) load(connection, progress);
+        });
+      timeout = kDirectoryPollTimeout;
+    } catch (const LogReplaced& e) {
+      failure = cause = e.what();
+    } catch (const std::exception& e) {
+      failure = "the log cannot be read; try again";
+      cause = e.what();
+      if (loading) timeout = std::min(2 * timeout, kDirectoryLoadTimeout);
+    }
+    lock.lock();
+    attempted_ = began;
+    if (failure.empty())
+      verified_ = began;
+    else if (failure != failure_ && (status_.recorded || !loaded))
+      options_.warn("cannot check for revoked access: " + cause);
+    failure_ = std::move(failure);
+    polled_.notify_all();
+    wake_.wait_for(lock, stop, kDirectoryPollInterval,
+                   [this] { return wanted_ && failure_.empty(); });
+  }
+}
+
+void AccessDirectory::load(Connection& connection, const LogProgress& progress) {
+  const RestoreState restore = read_restore_state(connection, progress.head.position);
+  if (!progress.continues && first_.value > 0 &&
+      last_operator_action(restore) <= last_operator_action(restore_))
+    throw LogReplaced();
+  std::vector<Entry> changed;
+  read_changed_principals(connection, progress.continues ? mark_.position : Position(),
+                          progress.head.position, [&](const std::string& payload) {
+                            changed.push_back(std::make_shared<const PrincipalRights>(
+                                parse_policy<identity::v1::Principal>(payload)));
+                          });
+  if (!progress.continues || (first_.value == 0 && !changed.empty()))
+    first_ = first_principal_position(connection);
+  mark_ = progress.head;
+  restore_ = restore;
+
+  Status status{first_.value > 0};
+  if (status.recorded && restore.pending() && first_ < restore.restored)
+    status.suspended = restore.restored_at;
+
+  const std::scoped_lock lock(mutex_);
+  if (status.suspended && !status_.suspended)
+    options_.warn(
+        "tokens and grants are suspended after a restore; review them with `writ confirm-access`");
+  status_ = status;
+  if (!progress.continues) {
+    by_id_.clear();
+    by_secret_.clear();
+  }
+  for (const Entry& entry : changed) {
+    if (const Entry before = std::exchange(by_id_[entry->caller.principal], entry))
+      by_secret_.erase(before->secret_sha256);
+    if (!entry->revoked && !entry->secret_sha256.empty()) by_secret_[entry->secret_sha256] = entry;
+  }
+}
+
+}  // namespace writ

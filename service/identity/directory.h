@@ -1,0 +1,88 @@
+#pragma once
+
+#include <chrono>
+#include <condition_variable>
+#include <functional>
+#include <memory>
+#include <mutex>
+#include <optional>
+#include <string>
+#include <thread>
+#include <unordered_map>
+#include <vector>
+
+#include "events/database/connection_pool.h"
+#include "projections/access/principals.h"
+#include "projections/access/restore.h"
+#include "service/identity/principal.h"
+
+namespace writ {
+
+struct DirectoryOptions {
+  std::string conninfo;
+  /// How long to go on without the database; at least a second applies.
+  std::chrono::milliseconds max_staleness{0};
+  /// Whether the log is known to end at this position without asking the database.
+  std::function<bool(Position)> is_head;
+  std::function<void(const std::string&)> warn;
+};
+
+/// Every principal of the log, in memory, so that authentication costs no query. From its first
+/// use, a thread follows the log on a connection of its own. Thread-safe.
+class AccessDirectory {
+ public:
+  using Entry = std::shared_ptr<const PrincipalRights>;
+
+  struct Status {
+    bool recorded = false;  ///< Access is kept in the log.
+    /// When the log was restored, while an operator has not confirmed access.
+    std::optional<Timestamp> suspended = {};
+  };
+
+  explicit AccessDirectory(DirectoryOptions options);
+
+  /// Call it before looking anything up. Throws ConnectError (unavailable) if access is kept in
+  /// the log and a revocation could have been missed for longer than allowed.
+  Status current();
+
+  /// Waits briefly until everything committed before the call is known. Callers share a query.
+  void catch_up();
+
+  // Null for what is unknown.
+  Entry find(const std::string& id);
+  Entry find_by_secret(const std::string& secret_sha256);
+
+  /// The principals of these groups, as far as they exist.
+  std::vector<Entry> find_groups(const std::vector<std::string>& names);
+  /// The ids of the unrevoked tokens that were recorded from this file.
+  std::vector<std::string> tokens_of_file(const std::string& file);
+  /// Whether somebody is admin on `*` without an expiry.
+  bool has_permanent_admin();
+
+ private:
+  using Clock = std::chrono::steady_clock;
+
+  void await_poll(std::unique_lock<std::mutex>& lock);
+  void follow(const std::stop_token& stop);
+  void load(Connection& connection, const LogProgress& progress);
+
+  const DirectoryOptions options_;
+  ConnectionPool pool_;
+
+  // Of the thread alone.
+  LogMark mark_;
+  RestoreState restore_;
+  Position first_;
+
+  std::mutex mutex_;
+  std::condition_variable_any wake_, polled_;
+  std::unordered_map<std::string, Entry> by_id_, by_secret_;
+  Status status_;
+  bool wanted_ = false;
+  std::string failure_;                        // of the last poll, for callers
+  Clock::time_point attempted_;                // when the last finished poll began
+  std::optional<Clock::time_point> verified_;  // and the last successful one
+  std::jthread thread_;
+};
+
+}  // namespace writ

@@ -1,0 +1,114 @@
+#include "service/resources/write/reader_here.h"
+
+#include <algorithm>
+#include <stdexcept>
+
+#include "projections/resources/lookup.h"
+#include "schema/json/parsed_size.h"
+#include "service/resources/error.h"
+#include "service/rpc/error.h"
+
+namespace writ {
+namespace {
+
+constexpr std::size_t kMaxReadBytes = 16 << 20;  // of the texts of all objects that a write reads
+constexpr int kMaxBatchedRounds = 6;
+constexpr std::size_t kWorkingCopies = 3;  // of the object that is being changed
+
+}  // namespace
+
+void ReaderHere::prefetch(const std::vector<std::string>& streams) {
+  context_.check_deadline();
+  std::vector<std::string> wanted;
+  for (const std::string& stream : streams)
+    if (!known_.contains(stream)) wanted.push_back(stream);
+  if (wanted.empty()) return;
+  std::ranges::sort(wanted);
+  wanted.erase(std::unique(wanted.begin(), wanted.end()), wanted.end());
+  const LogState::Found found = events_.recall(wanted, context_.deadline);
+  std::vector<std::string_view> texts;
+  for (std::size_t i = 0; i < wanted.size(); ++i) {
+    known_[wanted[i]] = found.latest[i];
+    if (found.latest[i]) texts.push_back(found.latest[i]->payload);
+  }
+  count(texts);
+}
+
+void ReaderHere::count(const std::vector<std::string_view>& texts) {
+  for (const std::string_view text : texts) {
+    bytes_ += text.size();
+    const std::size_t parsed = parsed_size(text);
+    parsed_ += text.size() + parsed;
+    largest_ = std::max(largest_, parsed);
+  }
+  if (bytes_ > kMaxReadBytes)
+    throw ResourceError::too_large(
+        "the objects that this change needs have more than 16 MiB together; split it");
+  reserve();
+}
+
+void ReaderHere::reserve_growth(std::size_t bytes) {
+  growth_ += bytes;
+  reserve();
+}
+
+void ReaderHere::reserve() {
+  try {
+    memory_.grow_to(parsed_ + kWorkingCopies * largest_ + 2 * growth_);
+  } catch (const ConnectError& e) {
+    if (e.too_large) throw ResourceError::too_large(e.what());
+    throw;
+  }
+}
+
+bool ReaderHere::defers_stream(const std::string& stream) {
+  if (rounds_ >= kMaxBatchedRounds || known_.contains(stream)) return false;
+  missing_.push_back(stream);
+  return true;
+}
+
+bool ReaderHere::defers_uid(const std::string& uid) {
+  if (rounds_ >= kMaxBatchedRounds || answers_.contains({kKeyOfUid, {uid}})) return false;
+  missing_uids_.push_back(uid);
+  return true;
+}
+
+void ReaderHere::load_missing() {
+  ++rounds_;
+  growth_ = 0;
+  if (!missing_uids_.empty()) {
+    const std::vector<std::string> uids = std::exchange(missing_uids_, {});
+    const auto keys =
+        pool_.read(context_.deadline, [&](Connection& one) { return keys_of_uids(one, uids); });
+    for (const std::string& uid : uids) {
+      LookupRows& rows = answers_[{kKeyOfUid, {uid}}];
+      if (const auto key = keys.find(uid); key != keys.end()) rows = {{key->second}};
+    }
+  }
+  prefetch(std::exchange(missing_, {}));
+}
+
+Latest ReaderHere::latest(const StreamName& stream) {
+  context_.check_deadline();  // asked for each operation
+  if (const auto found = known_.find(stream.value); found != known_.end()) return found->second;
+  prefetch({stream.value});
+  return known_.at(stream.value);
+}
+
+LookupRows ReaderHere::query(const std::string& sql, const std::vector<std::string>& args) {
+  const std::pair question(sql, args);
+  if (const auto known = answers_.find(question); known != answers_.end()) return known->second;
+  LookupRows rows = pool_.read(
+      context_.deadline, [&](Connection& connection) { return look_up(connection, sql, args); });
+  std::vector<std::string_view> texts;
+  for (const auto& row : rows)
+    if (row.size() > 1 && row[0] && row[1]) texts.push_back(*row[1]);
+  count(texts);
+  return answers_.emplace(question, std::move(rows)).first->second;
+}
+
+void ReaderHere::stage(std::vector<NewEvent> /*events*/) {
+  throw std::logic_error("a write that is being prepared stages nothing");
+}
+
+}  // namespace writ

@@ -1,0 +1,21 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "events/log/command.h"
+
+namespace writ {
+
+/// A Reader that can load in batches. `latest` and `query` always answer, at one round trip for
+/// each cache miss.
+class WriteReader : public Reader {
+ public:
+  /// Loads these streams together.
+  virtual void prefetch(const std::vector<std::string>& /*streams*/) {}
+  /// True for a cache miss that the reader will load with others, before the next preparation.
+  virtual bool defers_stream(const std::string& /*stream*/) { return false; }
+  virtual bool defers_uid(const std::string& /*uid*/) { return false; }
+};
+
+}  // namespace writ

@@ -1,0 +1,71 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <memory>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "events/event.h"
+#include "projections/settings/chain_cache.h"
+#include "schema/settings/scope.h"
+#include "service/rpc/caller.h"
+#include "writ/identity/v1/access.pb.h"
+
+namespace writ {
+
+struct WriteHooks;
+
+inline constexpr StreamVersion kAnyVersion{-1};
+
+/// A write to one record, validated and pruned.
+struct SettingsCommand {
+  /// kReplace creates or updates, and appends nothing if the content stays the same.
+  enum class Kind { kCreate, kUpdate, kReplace };
+  Kind kind;
+  ScopeKey key;
+  std::string payload;     ///< The pruned settings in the stable JSON form.
+  StreamVersion expected;  ///< The version it was made from, or kAnyVersion.
+  std::map<std::string, std::string> detail = {};  ///< Of the event, e.g. `reverted_to`.
+  /// Of a revert: the event whose payload it repeats, which must not have been erased since.
+  std::optional<Position> copied_from = {};
+  /// The paths that change compared to version `expected`, if the caller could compute them. Only
+  /// then is it known that no settings of a newer program must be kept.
+  std::optional<std::vector<std::string>> changed_paths = {};
+  /// The parsed payload, if the caller has it.
+  std::shared_ptr<const StoredSettings> content = {};
+};
+
+/// The body of every command that changes settings or guards. Each list names a scope at most once.
+struct ChangeSet {
+  std::vector<SettingsCommand> records = {};
+  /// Validated, broadest scope first. Their `settings` are not read.
+  std::vector<guard::v1::ScopeChange> guards = {};
+  std::optional<Position> base = {};  ///< What changes must not have changed after it.
+  bool dry_run = false;               ///< The command is rejected, with its ChangePlan.
+  bool emergency = false;
+  /// Whose role editor on every scope is already checked.
+  Caller caller = {};
+  std::string reason = {};
+  const WriteHooks* hooks = nullptr;
+  /// Entries of the token file that the log lacks, where the set needs to know who may approve.
+  std::vector<identity::v1::Principal> file_tokens = {};
+  /// Saves parsing the same guards and ancestors for every command. Optional.
+  std::shared_ptr<ParsedRows> parsed = {};
+};
+
+/// What a change set would append, and who has to agree to it.
+struct ChangePlan {
+  std::vector<NewEvent> events;
+  /// By storage key: where the role admin is needed, and for what.
+  std::map<std::string, std::string> admin_needed;
+  /// By storage key: the protections that cover the set, and the approvals that each demands.
+  std::map<std::string, std::uint32_t> protections;
+
+  // Only for a dry run, by storage key.
+  std::map<std::string, guard::v1::ScopeDiff> diffs;
+  std::map<std::string, ScopeState> after;  ///< Null for a part that stays.
+};
+
+}  // namespace writ

@@ -1,0 +1,189 @@
+#include "service/settings/lock_rules.h"
+
+#include <algorithm>
+#include <chrono>
+
+#include "schema/settings/guard_diff.h"
+#include "schema/settings/leaf_diff.h"
+#include "service/api/proto_time.h"
+
+namespace writ {
+namespace {
+
+namespace gv = guard::v1;
+
+constexpr std::chrono::days kMaxExceptionLength{366};
+
+template <class Items>
+auto find_by_path(Items& items, const std::string& path) {
+  return std::find_if(items.begin(), items.end(),
+                      [&](const auto& one) { return one.path() == path; });
+}
+
+template <class Items>
+bool erase_by_path(Items* items, const std::string& path) {
+  const auto found = find_by_path(*items, path);
+  if (found == items->end()) return false;
+  items->erase(found);
+  return true;
+}
+
+Timestamp end_of_grant(const gv::ExceptionGrant& grant, Timestamp now) {
+  // Clamped, so that the sum cannot overflow.
+  const std::int64_t seconds = std::clamp<std::int64_t>(grant.duration().seconds(), -1, 1 << 30);
+  const Timestamp end = grant.has_expires()
+                            ? from_proto(grant.expires(), "grant.expires")
+                            : now + std::chrono::seconds(seconds) +
+                                  std::chrono::microseconds(grant.duration().nanos() / 1000);
+  if (end <= now || end > now + kMaxExceptionLength)
+    throw ConnectError(Code::kInvalidArgument,
+                       "an exception must end in the future, within 366 days; give another end");
+  return end;
+}
+
+void grant_exceptions(const ChangeSet& set, const gv::ScopeChange& change, PlannedState& state,
+                      gv::Guard* guard, ChangePlan* plan) {
+  const ScopeKey key = scope_key(change.key());
+  const ChainState chain = state.chain_after(key);
+  const Timestamp end = end_of_grant(change.grant(), state.reader().now());
+  for (const SettingSlot& slot : slots_in(change.grant().values())) {
+    const std::string path = slot.path();
+    const SlotValue value = slot.find_in(change.grant().values()).value_or(SlotValue());
+    erase_by_path(guard->mutable_exceptions(), path);
+    gv::Exception& exception = *guard->add_exceptions();
+    for (const gv::Lock& lock : locks_against(levels_of(chain), slot, value)) {
+      *exception.add_lifts() = lock;
+      plan->admin_needed.emplace(key.levels().at(lock.scope_level()).storage_key(),
+                                 "an exception to the lock on " + path);
+    }
+    if (exception.lifts().empty())
+      throw refused_change(Code::kFailedPrecondition,
+                           "no lock above " + scope_phrase(key) + " forbids " + path + "=" +
+                               value_text(slot.describe(value)) +
+                               ", so it needs no exception; use `writ set`",
+                           key, path);
+    exception.set_path(path);
+    slot.put(value, 0, exception.mutable_value());
+    *exception.mutable_expires() = to_proto(end);
+    exception.set_granted_by(set.caller.name);
+    exception.set_reason(set.reason);
+  }
+}
+
+bool touches_lock(const std::vector<std::string>& paths, const gv::Lock& lock) {
+  return std::ranges::any_of(paths, [&](const auto& path) { return lock_covers(lock, path); });
+}
+
+/// The limit of a lock is the value that its scope sets, so there must be one.
+void check_limit(const ScopeKey& key, const gv::Lock& lock, bool is_new, PlannedState& state) {
+  const auto slot = parse_slot(lock.path());
+  if (!slot) return;
+  const auto record = state.record_after(key);
+  const auto value = record ? slot->find_in(record->settings) : std::nullopt;
+  if (value && !(value->is_none() && (slot->entry || slot->is_ceiling()))) return;
+  const std::string where = scope_phrase(key);
+  throw refused_change(
+      Code::kFailedPrecondition,
+      is_new ? "cannot lock " + lock.path() + ": " + where +
+                   " gives it no value, and that value would be the limit; set it there first"
+             : lock.path() + " is locked at " + where +
+                   ", so it must keep a value there; unlock it first",
+      key, lock.path());
+}
+
+/// Only plain words go into the command, so it is safe to paste into a shell.
+std::string exception_command(const ScopeKey& key, const gv::Constraint& broken) {
+  const SettingSlot slot = parse_slot(broken.path()).value();
+  const std::string value = value_text(broken.requested());
+  return "writ exception grant -d " + key.domain + (key.project.empty() ? "" : " -p ") +
+         key.project + " " + slot.setting->path + (slot.entry ? "." + *slot.entry : "") + "=" +
+         (value.starts_with('"') || value.starts_with('~') ? "VALUE" : value) +
+         " --for 48h -m REASON";
+}
+
+[[noreturn]] void refuse_loosening(const ScopeKey& key, const gv::Constraint& broken) {
+  auto detail = std::make_shared<gv::RefusedChange>();
+  *detail->mutable_key() = settings_key(key, "");
+  detail->set_path(broken.path());
+  *detail->mutable_requested() = broken.requested();
+  omit_large_value(detail->mutable_requested());
+  const std::string by = scope_phrase(key.levels().at(broken.locked_at()));
+  const std::string rule = broken.lock() == broken.path()
+                               ? " locks it at " + value_text(broken.limit())
+                               : " locks all of " + broken.lock();
+  throw ConnectError(Code::kFailedPrecondition, scope_phrase(key) + " cannot set " + broken.path() +
+                                                    "=" + value_text(broken.requested()) + ": " +
+                                                    by + rule + ". Ask an admin there for `" +
+                                                    exception_command(key, broken) +
+                                                    "`, or request that exception with --propose")
+      .with_detail(std::move(detail));
+}
+
+}  // namespace
+
+gv::Guard changed_guard(const ChangeSet& set, const gv::ScopeChange& change, PlannedState& state,
+                        ChangePlan* plan) {
+  const ScopeKey key = scope_key(change.key());
+  const auto before = state.guard_before(key);
+  gv::Guard guard = before ? before->guard : gv::Guard();
+  const auto need_admin = [&](const std::string& what) {
+    plan->admin_needed.emplace(key.storage_key(), what);
+  };
+  const auto missing = [&](const std::string& what, const std::string& path, const char* list) {
+    return refused_change(
+        Code::kNotFound, scope_phrase(key) + " has no " + what + path + "; see `writ " + list + "`",
+        key, path);
+  };
+  for (const std::string& path : change.unlock()) {
+    if (!erase_by_path(guard.mutable_locks(), path)) throw missing("lock on ", path, "locks");
+    need_admin("unlocking " + path);
+  }
+  for (const std::string& path : change.lock()) {
+    if (find_by_path(guard.locks(), path) != guard.locks().end()) continue;
+    gv::Lock& lock = *guard.add_locks();
+    lock.set_path(path);
+    lock.set_scope_level(static_cast<flyteidl2::settings::ScopeLevel>(key.scope()));
+    lock.set_since_version(before ? static_cast<std::uint64_t>(before->version) + 1 : 1);
+    check_limit(key, lock, true, state);
+    need_admin("locking " + path);
+  }
+  for (const std::string& path : change.revoke()) {
+    if (!erase_by_path(guard.mutable_exceptions(), path))
+      throw missing("exception for ", path, "exception list");
+    need_admin("revoking an exception");
+  }
+  if (change.has_grant()) grant_exceptions(set, change, state, &guard, plan);
+  if (change.has_approvals() && change.approvals() != guard.approvals()) {
+    guard.set_approvals(change.approvals());
+    need_admin("changing protection");
+  }
+  return guard;
+}
+
+void check_locks(PlannedState::Changed& changed, PlannedState& state, ChangePlan* plan) {
+  const ScopeKey& key = changed.key;
+  for (const audit::v1::LeafChange& leaf : changed.guard_leaves)
+    if (leaf.aspect() == kLockAspect || (leaf.aspect() == kExceptionAspect && leaf.has_after()))
+      changed.moves_limits = true;
+  bool is_under_lock = false;
+  for (const ScopeKey& level : key.levels()) {
+    const auto stored = state.guard_after(level);
+    if (!stored) continue;
+    for (const gv::Lock& lock : stored->guard.locks()) {
+      if (!touches_lock(changed.paths, lock)) continue;
+      if (level != key) {
+        is_under_lock = true;
+        break;
+      }
+      check_limit(key, lock, false, state);
+      plan->admin_needed.emplace(key.storage_key(), "changing the locked setting " + lock.path());
+      changed.moves_limits = true;
+    }
+  }
+  if (!is_under_lock) return;
+  const ChainState chain = state.chain_after(key);
+  if (const auto broken = first_loosening(levels_of(chain), changed.paths, state.reader().now()))
+    refuse_loosening(key, *broken);
+}
+
+}  // namespace writ

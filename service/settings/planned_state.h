@@ -1,0 +1,56 @@
+#pragma once
+
+#include <map>
+#include <memory>
+#include <string>
+#include <vector>
+
+#include "events/log/command.h"
+#include "service/rpc/error.h"
+#include "service/settings/change_set.h"
+
+namespace writ {
+
+/// The stream of the record of `key`.
+StreamName settings_stream(const ScopeKey& key);
+
+/// Records and guards before and after a change set, from the log. Parses only what is asked for.
+class PlannedState {
+ public:
+  /// What the set does to one scope.
+  struct Changed {
+    ScopeKey key;
+    ScopeState after;                                 ///< Null for a part that stays.
+    std::vector<std::string> paths;                   ///< Of the record.
+    std::vector<audit::v1::LeafChange> guard_leaves;  ///< Of the guard.
+    bool moves_limits = false;  ///< It changes a lock or a locked value, or grants an exception.
+  };
+
+  PlannedState(Reader& reader, std::shared_ptr<ParsedRows> parsed);
+
+  std::shared_ptr<const StoredSettings> record_before(const ScopeKey& key);
+  std::shared_ptr<const StoredSettings> record_after(const ScopeKey& key);
+  std::shared_ptr<const StoredGuard> guard_before(const ScopeKey& key);
+  std::shared_ptr<const StoredGuard> guard_after(const ScopeKey& key);
+  ChainState chain_before(const ScopeKey& key);
+  ChainState chain_after(const ScopeKey& key);
+
+  Changed& change(const ScopeKey& key);
+  /// By storage key.
+  std::map<std::string, Changed>& changes() { return changes_; }
+  Reader& reader() { return reader_; }
+
+ private:
+  Reader& reader_;
+  std::shared_ptr<ParsedRows> parsed_;
+  std::map<std::string, Changed> changes_;
+};
+
+/// `production/recsys`, or `the instance`.
+std::string scope_phrase(const ScopeKey& key);
+
+/// An error whose RefusedChange detail names the scope and the path.
+ConnectError refused_change(Code code, const std::string& message, const ScopeKey& key,
+                            const std::string& path = "");
+
+}  // namespace writ

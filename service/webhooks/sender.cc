@@ -1,0 +1,192 @@
+#include "service/webhooks/sender.h"
+
+#include <algorithm>
+#include <atomic>
+#include <charconv>
+#include <optional>
+#include <utility>
+
+#include "projections/consumer/cursor.h"
+#include "projections/settings/guards.h"
+#include "service/audit/changes.h"
+#include "service/monitoring/request_metrics.h"
+#include "service/webhooks/message.h"
+
+namespace writ {
+namespace {
+
+constexpr std::size_t kWebhookPage = 128;
+constexpr std::size_t kWebhookPageBytes = 1 << 20;
+constexpr std::chrono::seconds kWebhookLeaseMargin{10};  // beyond one attempt
+constexpr std::chrono::milliseconds kWebhookGather{50};  // so that a busy log is read in batches
+constexpr int kMaxRetryAfterSeconds = 3600;
+
+std::string consumer_name(const Webhook& webhook) { return "webhook " + webhook.name; }
+
+std::chrono::seconds retry_after(const OutboundResponse& response) {
+  int seconds = 0;
+  if (const auto found = response.headers.find("retry-after"); found != response.headers.end())
+    std::from_chars(found->second.data(), found->second.data() + found->second.size(), seconds);
+  return std::chrono::seconds(std::min(seconds, kMaxRetryAfterSeconds));
+}
+
+}  // namespace
+
+class WebhookSenders::Sender {
+ public:
+  Sender(Webhook webhook, const ConsumerHost& host, const std::vector<StreamKind>& kinds)
+      : webhook_(std::move(webhook)),
+        conninfo_(host.conninfo),
+        kinds_(kinds),
+        matcher_(webhook_.filter, Caller().instance),
+        consumer_(host, consumer_name(webhook_), [this](Session& session) { run(session); }) {}
+
+  std::vector<prometheus::MetricFamily> metrics() const {
+    const Timestamp oldest = oldest_pending_;
+    const std::chrono::duration<double> age = std::chrono::system_clock::now() - oldest;
+    std::vector<prometheus::MetricFamily> families{
+        gauge("writ_webhook_lag_seconds",
+              "Age of the oldest event that this server has yet to deliver.",
+              oldest == Timestamp() ? 0 : std::max(age.count(), 0.0)),
+        counter("writ_webhook_deliveries_total", "Deliveries that the receiver accepted.",
+                delivered_.load()),
+        counter("writ_webhook_failures_total", "Failed attempts. Each is retried.",
+                consumer_.status().failures)};
+    for (prometheus::MetricFamily& family : families)
+      family.metric.front().label.push_back({"webhook", webhook_.name});
+    return families;
+  }
+
+ private:
+  using Session = LogConsumer::Session;
+  using Clock = LogConsumer::Clock;
+
+  void run(Session& session) {
+    Connection& connection = session.connect(conninfo_);
+    while (session.running() &&
+           !session.try_lease(connection, webhook_.timeout + kWebhookLeaseMargin)) {
+      oldest_pending_ = Timestamp();
+      session.succeeded();
+      session.pause(LogConsumer::kHeartbeat);
+    }
+    const std::string name = consumer_name(webhook_);
+    HistoryQuery query;
+    query.order = Order::kOldestFirst;
+    query.limit = kWebhookPage;
+    query.bytes = kWebhookPageBytes;
+    for (Position cursor = open_cursor(connection, name); session.running();) {
+      query.from = {cursor.value + 1};
+      query.to = read_head(connection).position;
+      const HistoryPage page =
+          query.to > cursor ? read_history(connection, query) : HistoryPage{{}, true};
+      for (const EventInHistory& one : page.events) {
+        const std::optional<std::string> body = body_for(one);
+        if (body && !deliver(session, connection, one.event, *body)) return;
+        cursor = one.event.position;
+        if (body || &one == &page.events.back()) store_cursor(connection, name, cursor);
+      }
+      session.succeeded();
+      if (!page.end) continue;
+      oldest_pending_ = Timestamp();
+      session.pause(kWebhookGather);
+      session.wait_beyond(cursor);
+    }
+  }
+
+  /// Whoever hears of a change must hear that it is proposed, also as part of a broader set.
+  bool proposes_match(const EventMetadata& event, const audit::v1::Change& proposal) const {
+    EventMetadata applied = event;
+    applied.stream = {};
+    return std::ranges::any_of(proposal.leaves(), [&](const audit::v1::LeafChange& leaf) {
+      audit::v1::Change part;
+      *part.mutable_key() = leaf.has_key() ? leaf.key() : proposal.key();
+      part.add_leaves()->set_path(leaf.path());
+      return matcher_.wants(applied, part, "") && matcher_.keeps(part);
+    });
+  }
+
+  /// Nothing if the filter excludes the event.
+  std::optional<std::string> body_for(const EventInHistory& one) const {
+    if (!webhook_.types.empty() && std::ranges::count(webhook_.types, one.event.type) == 0)
+      return std::nullopt;
+    ChangeHead head = head_of(kinds_, one.event);
+    if (one.event.stream.value.starts_with(kProposalStreamPrefix)) {
+      const audit::v1::Change proposal = to_change(kinds_, one, head);
+      if (proposes_match(one.event, proposal)) return webhook_body(webhook_, proposal);
+    }
+    if (!matcher_.wants(one.event, head.change, head.instance)) return std::nullopt;
+    const audit::v1::Change change = to_change(kinds_, one, std::move(head));
+    if (!matcher_.keeps(change)) return std::nullopt;
+    return webhook_body(webhook_, change);
+  }
+
+  /// Retries until the receiver accepts. False if the server stops first.
+  bool deliver(Session& session, Connection& lease, const RecordedEvent& event,
+               const std::string& body) {
+    oldest_pending_ = event.recorded_at;
+    while (session.running()) {
+      const std::optional<Clock::duration> backoff = attempt(session, hex(event.leaf_hash), body);
+      if (!backoff) return true;
+      // Keeping the lease makes the backoff hold for all servers.
+      for (const auto until = Clock::now() + *backoff; session.running() && Clock::now() < until;) {
+        session.pause(std::min<Clock::duration>(until - Clock::now(), LogConsumer::kHeartbeat));
+        lease.exec("SELECT");
+      }
+    }
+    return false;
+  }
+
+  /// The time until the next attempt; nothing after a success.
+  std::optional<Clock::duration> attempt(Session& session, const std::string& id,
+                                         const std::string& body) {
+    try {
+      const OutboundResponse response =
+          send_request(webhook_request(webhook_, id, body, std::chrono::system_clock::now()),
+                       session.stop_token());
+      if (response.status / 100 == 2) {
+        ++delivered_;
+        session.succeeded();
+        return std::nullopt;
+      }
+      const std::string why =
+          "the receiver responded with status " + std::to_string(response.status) +
+          (response.status / 100 == 3 ? ", and redirects are not followed" : "");
+      return std::max<Clock::duration>(session.failed(why + "; retrying"), retry_after(response));
+    } catch (const OutboundError& e) {
+      return session.failed(std::string(e.what()) + "; retrying");
+    }
+  }
+
+  const Webhook webhook_;
+  const std::string conninfo_;
+  const std::vector<StreamKind>& kinds_;
+  const ChangeMatcher matcher_;
+  std::atomic<Timestamp> oldest_pending_{Timestamp()};
+  std::atomic<std::uint64_t> delivered_{0};
+  LogConsumer consumer_;  // last: its thread uses the rest
+};
+
+WebhookSenders::WebhookSenders(const std::vector<Webhook>& webhooks, const ConsumerHost& host,
+                               const std::vector<StreamKind>& kinds) {
+  if (webhooks.empty()) return;
+  Connection connection(host.conninfo);
+  for (const Webhook& webhook : webhooks) {
+    open_cursor(connection, consumer_name(webhook));
+    senders_.push_back(std::make_unique<Sender>(webhook, host, kinds));
+  }
+}
+
+WebhookSenders::~WebhookSenders() = default;
+
+std::vector<prometheus::MetricFamily> WebhookSenders::metrics() const {
+  std::vector<prometheus::MetricFamily> families;
+  for (const auto& sender : senders_) {
+    std::vector<prometheus::MetricFamily> own = sender->metrics();
+    for (std::size_t i = 0; i < families.size(); ++i)
+      families[i].metric.push_back(own[i].metric.front());
+    if (families.empty()) families = std::move(own);
+  }
+  return families;
+}
+
+}  // namespace writ

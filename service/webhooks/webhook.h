@@ -1,0 +1,26 @@
+#pragma once
+
+#include <chrono>
+#include <string>
+#include <vector>
+
+#include "writ/audit/v1/audit.pb.h"
+
+namespace writ {
+
+inline constexpr std::chrono::seconds kMaxWebhookTimeout{20};
+
+/// One destination, as the operator configured it.
+struct Webhook {
+  std::string name;  ///< Identifies its cursor.
+  std::string url;
+  std::string console_url;        ///< The base of links; ends with a slash.
+  std::vector<std::string> keys;  ///< Decoded secrets. Each signs every delivery.
+  bool slack = false;
+  audit::v1::ChangeFilter filter;
+  std::vector<std::string> types;  ///< Of events; empty selects all.
+  std::chrono::seconds timeout{10};
+  std::string ca_file;
+};
+
+}  // namespace writ

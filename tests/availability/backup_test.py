@@ -1,0 +1,132 @@
+"""`writ backup` and `writ restore`."""
+
+import shutil
+
+from cluster import Case, Node, Server, main, sql, until, writ
+
+
+def token(data, name):
+    return {"WRIT_TOKEN": writ("token", "create", "--token-file", data / "tokens.json", "--name", name, "--role", "admin",
+                               "--scope", "*").stdout.strip()}
+
+
+class Private(Case):
+    def test_a_restore_does_not_revive_a_revoked_token(self):
+        data, backup = self.directory(), self.directory() / "night ly"
+        kept, revoked = token(data, "kept"), token(data, "revoked")
+        server = Server(self, None, data=data)
+        server.cli("set", "run.default_queue=saved", **kept)
+        self.assertIn("verified up to position 1", writ("backup", backup, "--data-dir", data).stdout)
+        self.assertEqual(backup.stat().st_mode & 0o777, 0o700)
+        self.assertEqual(list(backup.parent.iterdir()), [backup])
+        server.cli("set", "run.default_queue=lost", **kept)
+        writ("token", "revoke", "revoked", "--data-dir", data)
+        restore = ["restore", backup, "--data-dir", data, "-m", "disk failure"]
+        self.assertIn("stop all servers", writ(*restore, status=1).stderr)
+        server.stop()
+        self.assertIn("--overwrite", writ(*restore, status=2).stderr)
+        self.assertIn("revive", writ(*restore, "--overwrite", "--with-tokens", status=2).stderr)
+        writ(*restore, "--overwrite", "--no-trial")
+        server = Server(self, None, data=data)
+        self.assertIn("saved", server.cli("get", **kept).stdout)
+        self.assertIn("disk failure", server.cli("log", **kept).stdout)
+        server.cli("get", **revoked, status=6)
+
+        url, fresh = Node(self).url, self.directory()
+        writ("restore", backup, "--data-dir", fresh, "--database-url", url, "-m", "new host")
+        self.assertIn("needed tokens", self.refusal(url, data=fresh))
+        new = token(fresh, "new")
+        moved = Server(self, url, data=fresh)
+        moved.cli("get", **revoked, status=6)
+        self.assertEqual(moved.cli("checkpoint", "--key", **new).stdout, server.cli("checkpoint", "--key", **kept).stdout)
+
+
+class External(Case):
+    def setUp(self):
+        node = self.node = Node(self)
+        node.sql("CREATE ROLE keeper LOGIN PASSWORD 'a b'; CREATE ROLE serving LOGIN")
+        node.sql("CREATE DATABASE settings OWNER keeper")
+        (node.data / "pg_hba.conf").write_text("local all keeper scram-sha-256\nlocal all all trust\n")
+        node.run("pg_ctl", "reload")
+        self.url, self.owner = (f"{node.url} dbname=settings user={user}" for user in ("serving", "keeper password='a b'"))
+        self.data, self.backup = self.directory(), self.directory()
+        self.where = ["--database-url", self.url, "--migrate-url", self.owner, "--data-dir", self.data]
+        self.server = self.serve()
+        self.server.write("saved")
+        sql(self.owner, "CREATE TABLE public.neighbour AS SELECT 'kept'")
+        writ("backup", self.backup, "--no-trial", *self.where)
+
+    def serve(self):
+        return Server(self, self.url, "--migrate-url", self.owner, data=self.data)
+
+    def restore(self, backup, *arguments, status=0):
+        return writ("restore", backup, "-m", "test", "--overwrite", *self.where, *arguments, status=status)
+
+    def test_a_backup_from_before_the_first_token_does_not_open_the_server(self):
+        self.assertIn("stop all servers", self.restore(self.backup, status=1).stderr)
+        self.server.stop()
+        token(self.data, "first")
+        self.serve().stop()
+        self.restore(self.backup, "--no-trial")
+        self.assertIn("needed tokens", self.refusal(self.url))
+        self.assertEqual(sql(self.owner, "SELECT type, neighbour.* FROM writ.events, neighbour"), "settings.created|kept")
+        self.assertEqual(sql(self.url, "SELECT has_table_privilege('writ.events', 'UPDATE, DELETE')"), "f")
+
+    def test_a_damaged_backup_changes_nothing(self):
+        self.server.write("newer", 1)
+        self.server.stop()
+        damaged = shutil.copytree(self.backup, self.directory() / "damaged")
+        dump = (damaged / "backup.sql").read_text()
+        (damaged / "backup.sql").write_text(dump.replace("saved", "faked"))
+        self.assertIn("SHA256SUMS", self.restore(damaged, status=8).stdout)
+        (damaged / "SHA256SUMS").unlink()
+        self.assertIn("position 1", self.restore(damaged, status=8).stdout)
+        (damaged / "backup.sql").write_text(dump[:dump.index("\nCREATE TRIGGER")])
+        self.assertIn("not a complete", self.restore(damaged, "--no-trial", status=8).stdout)
+        (damaged / "backup.sql").write_text(dump.replace("\nCREATE TRIGGER", "\nCREATE NONSENSE"))
+        self.assertIn("psql failed", self.restore(damaged, "--no-trial", status=1).stderr)
+        self.assertIn("newer", self.serve().get().text)
+
+    def test_logs_and_keys_are_not_mixed_up(self):
+        url, key = self.node.url, self.key()
+        other = Server(self, url, *key)
+        other.write("other")
+        other.stop()
+        where = ["--database-url", url, "--data-dir", other.data, "--overwrite", "--no-trial"]
+        self.assertIn("another log", writ("backup", self.backup, *where, status=2).stderr)
+        self.assertIn("--signing-key", writ("restore", self.backup, "-m", "test", *where, status=2).stderr)
+        self.assertIn("another log", writ("restore", self.backup, "-m", "test", *where, *key, status=2).stderr)
+        own = self.directory()
+        writ("backup", own, *where, *key)
+        self.assertIn("it has signing-key", writ("backup", own, *where, status=2).stderr)
+        checkpoint = other.data / "checkpoint"
+        checkpoint.write_text(checkpoint.read_text().replace("\n1\n", "\n2\n"))
+        self.assertIn("has lost events", writ("backup", own, *where, *key, status=2).stderr)
+
+    def test_a_restore_does_not_revive_a_token_of_the_log(self):
+        admin = token(self.data, "admin")
+        until(lambda: self.server.get().status == 401)
+        issued = self.server.cli("token", "create", "--name", "ci", "--role", "viewer", "--scope", "*", "--expires-in", "1d",
+                                 **admin).stdout.strip()
+        self.server.cli("get", WRIT_TOKEN=issued)
+        writ("backup", self.backup, "--no-trial", "--overwrite", *self.where)
+        self.server.cli("token", "revoke", "ci", **admin)
+        self.server.stop()
+        self.assertIn("confirm-access", self.restore(self.backup, "--no-trial").stderr)
+        self.serve().cli("get", WRIT_TOKEN=issued, status=6)
+
+    def test_only_a_good_backup_replaces_a_backup(self):
+        before = (self.backup / "backup.sql").read_text()
+        self.assertIn("--overwrite", writ("backup", self.backup, *self.where, status=2).stderr)
+        sql(self.owner, "UPDATE writ.settings SET version = 9")
+        again = ["backup", self.backup, "--overwrite", *self.where]
+        self.assertIn("no backup was saved", writ(*again, status=8).stdout)
+        self.assertEqual((self.backup / "backup.sql").read_text(), before)
+        writ(*again, "--no-trial")
+        self.assertNotEqual((self.backup / "backup.sql").read_text(), before)
+        (self.backup / "notes.txt").touch()
+        self.assertIn("no backup", writ(*again, status=2).stderr)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,105 @@
+// The browser's part of story_test.py.
+
+import assert from 'node:assert/strict';
+import {test} from 'node:test';
+import {checkAccess, open, ready, shots} from './browser.mjs';
+
+const {act, link, tokens, folder} = JSON.parse(process.env.STORY);
+const GPU = 'setting/task_resource.max.gpu?scope=production';
+const errors = [];
+
+async function as(who, path) {
+  const prepare = (page) => page.on('pageerror', (error) => errors.push(error))
+      .addInitScript((token) => sessionStorage.setItem('writ-token', token), tokens[who]);
+  const {page} = await open(path, {prepare, viewport: {width: 1100, height: 720}});
+  page.setDefaultTimeout(30_000);
+  return page;
+}
+const press = (page, name) => page.getByRole('button', {name, exact: true}).click();
+const see = (page, text) => page.getByText(text).first().waitFor();
+
+async function look(page, name, text) {
+  await see(page, text);
+  for (const colorScheme of ['light', 'dark']) {
+    await page.emulateMedia({colorScheme});
+    await page.screenshot({path: `${shots}/guard_${name}_${colorScheme}.png`, fullPage: true});
+  }
+  await checkAccess(page);
+}
+
+async function confirm(page, reason, button) {
+  await page.getByRole('dialog').getByRole('textbox').last().fill(reason);
+  await press(page.getByRole('dialog'), button);
+  await page.getByRole('dialog').waitFor({state: 'detached'});
+  await ready(page);
+}
+
+async function edit(page, value) {
+  await page.locator('.acts .edit').click();
+  await page.locator('.own-value input:not([type=radio])').fill(value);
+  await page.keyboard.press('Enter');
+}
+
+const ACTS = {
+  async ask() {
+    const admin = await as('admin', GPU);
+    await press(admin, 'Lock');
+    await see(admin.getByRole('dialog'), 'production/ads');
+    await confirm(admin, 'GPU budget', 'Save');
+    await admin.locator('.answer a.scope').first().click();
+    await press(admin, 'Protection…');
+    await confirm(admin, 'Two people', 'Save');
+    await admin.getByRole('link', {name: 'ads', exact: true}).click();
+    await look(admin, 'capped', '(asks for 16)');
+    await see(admin, 'changes need 1 approval');
+
+    const engineer = await as('engineer', `${GPU}/recsys`);
+    await edit(engineer, '32');
+    await see(engineer, 'production locks it at 8');
+    await look(engineer, 'refused', 'needs the role admin on production');
+    await confirm(engineer, 'Ranking model', 'Propose');
+    await see(engineer, 'another person than the proposer');
+    assert.equal(await engineer.getByRole('button', {name: 'Approve'}).count(), 0);
+  },
+
+  async approve() {
+    const admin = await as('admin', link);
+    await look(admin, 'review', '4 → 32');
+    await press(admin, 'Approve');
+    await see(admin, 'approved by admin');
+    await admin.getByRole('link', {name: 'Guardrails'}).click();
+    await look(admin, 'list', 'Approvals needed');
+    await admin.getByRole('link', {name: 'Overview'}).click();
+    await look(admin, 'overview', 'capped');
+    await admin.getByRole('link', {name: /recsys.*\(exception\)/}).click();
+    await see(admin, 'because of an exception');
+    await look(admin, 'why', 'engineer (approved by admin)');
+  },
+
+  async audit() {
+    const auditor = await as('auditor', `${GPU}/recsys`);
+    await look(auditor, 'timeline', 'Locked at');
+    assert.deepEqual(await auditor.locator('.lane.is-strong .bar').allTextContents(), ['8', '4', '32', '32', '4']);
+    await auditor.locator('.bar.is-exception a').first().click();
+    await see(auditor, 'engineer, approved by admin');
+    const [download] = await Promise.all([auditor.waitForEvent('download'), auditor.getByRole('button', {name: /proof/}).click()]);
+    await download.saveAs(`${folder}/proof`);
+
+    const admin = await as('admin', `${GPU}/recsys`);
+    await edit(admin, '2');
+    await look(admin, 'protected', 'production is protected');
+    await confirm(admin, 'Fewer', 'Propose');
+    await press(admin, 'Reject');
+    await see(admin, 'Rejected');
+    await admin.goBack();
+    await edit(admin, '1');
+    await admin.getByLabel('Emergency').check();
+    await confirm(admin, 'Outage', 'Apply now');
+    await see(admin, 'Outage');
+  },
+};
+
+test(act, async () => {
+  await ACTS[act]();
+  assert.deepEqual(errors, []);
+});

@@ -1,0 +1,63 @@
+"""From a refused write to an offline proof, in Chromium, with a webhook and the Flyte mirror.
+
+Screenshots stay in ~/.cache/writ-tests/console.
+"""
+
+import json
+import shutil
+import subprocess
+import tempfile
+from pathlib import Path
+
+import runtimes
+from deployment import GPU, RECSYS, Deployment, main, wait_until
+from flyte_database import FlyteDatabase, Postgres
+from receiver import Receiver
+
+HERE = Path(__file__).parent
+
+
+class Story(Deployment):
+    def more_arguments(self):
+        self.flyte = FlyteDatabase(self.enterContext(Postgres()))
+        self.receiver = self.enterContext(Receiver())
+        self.receiver.write_config(self.folder / "webhooks.yaml", filter={"types": ["proposal.opened", "guard.expired"]})
+        return ["--flyte-database-url", self.flyte.url, "--webhooks", self.folder / "webhooks.yaml"]
+
+    def browse(self, act, link=""):
+        with tempfile.TemporaryDirectory(dir=runtimes.installed_npm_packages()) as run:
+            for file in (HERE / "story.mjs", HERE.parent / "clients/console/browser.mjs"):
+                shutil.copy(file, run)
+            environment = {**self.environment("root"), "WRIT_CHROMIUM": runtimes.need("chromium", "install chromium"),
+                           "WRIT_SCREENSHOTS": str(runtimes.ROOT / "console"),
+                           "STORY": json.dumps({"act": act, "link": link, "tokens": self.tokens, "folder": str(self.folder)})}
+            subprocess.run(["node", "story.mjs"], cwd=run, env=environment, check=True, timeout=600)
+
+    def mirrored(self):
+        return self.flyte.rows()["v1::production:recsys"]["taskResource"]["max"]["gpu"]["quantityValue"]
+
+    def test_32_gpus_for_two_days(self):
+        self.writ(f"flyte import --flyte-database-url '{self.flyte.url}' -m start")
+        self.writ(f"set -d production {GPU}=8 -m 'A whole node'")
+        self.writ(f"set -d production -p ads {GPU}=16")
+        self.writ(f"set {RECSYS} {GPU}=4")
+        self.browse("ask")
+        self.assertEqual(self.mirrored(), "4")
+        self.browse("approve", self.receiver.wait_for(1)[0].json["data"]["link"].partition("/console/")[2])
+        wait_until(lambda: self.mirrored() == "32")
+
+        # The two days are cut short by a second exception.
+        shorter = self.writ(f"exception grant {RECSYS} {GPU}=32 --for 1s -m 'Nearly done' --propose -o json", "engineer")
+        self.writ("approve " + json.loads(shorter)["proposal"], "admin")
+        self.assertEqual(self.receiver.wait_for(3)[2].json["type"], "guard.expired")
+        wait_until(lambda: self.mirrored() == "4")
+
+        self.browse("audit")
+        verifier = self.writ("checkpoint --key")
+        self.server.__exit__()
+        self.assertRegex(self.writ(f"verify-proof proof --key {verifier}"),
+                         rf"(?s)Ranking model.*proposer +engineer\napprovers +admin\n.*\+ exception {GPU}: 32 until .*verified")
+
+
+if __name__ == "__main__":
+    main()

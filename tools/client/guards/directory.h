@@ -1,0 +1,37 @@
+#pragma once
+
+#include <filesystem>
+#include <map>
+#include <set>
+#include <string>
+
+#include "flyteidl2/settings/settings_definition.pb.h"
+#include "schema/settings/scope.h"
+
+// Settings as a directory: instance.yaml, DOMAIN.yaml and DOMAIN/PROJECT.yaml. The functions throw
+// UsageError with the file, and the line if there is one.
+
+namespace writ::client {
+
+/// What a file says about its scope.
+struct ScopeContent {
+  flyteidl2::settings::Settings settings;
+  std::set<std::string> locks;
+};
+
+/// The files of `within` and the scopes below it, by storage key.
+std::map<std::string, std::filesystem::path> find_scope_files(
+    const std::filesystem::path& directory, const ScopeKey& within);
+
+/// Where a scope without a file gets one.
+std::filesystem::path scope_file_name(const std::filesystem::path& directory, const ScopeKey& key);
+
+ScopeContent read_scope_file(const std::filesystem::path& file);
+
+/// Replaces the file atomically.
+void write_scope_file(const std::filesystem::path& file, const ScopeContent& content);
+
+/// `FILE: line 3: `, for a message about the setting `path`.
+std::string locate_in_file(const std::filesystem::path& file, const std::string& path);
+
+}  // namespace writ::client

@@ -1,0 +1,124 @@
+#include <google/protobuf/util/time_util.h>
+
+#include <CLI/CLI.hpp>
+#include <iostream>
+
+#include "schema/settings/guard_diff.h"
+#include "schema/text/quote.h"
+#include "tools/client/change_set.h"
+#include "tools/client/commands/set.h"
+#include "tools/client/guards/commands.h"
+#include "tools/client/preview.h"
+#include "tools/client/print.h"
+#include "tools/client/record.h"
+#include "tools/client/scope_name.h"
+#include "tools/client/setting_value.h"
+#include "tools/terminal/exit_codes.h"
+#include "tools/terminal/printable.h"
+#include "tools/terminal/time_input.h"
+
+namespace writ::client {
+namespace {
+
+struct ExceptionOptions : ClientOptions {
+  std::vector<std::string> arguments;
+  std::string duration, until;
+  bool dry_run = false;
+  int (*run)(const ExceptionOptions&) = nullptr;
+};
+
+void set_exception_end(const ExceptionOptions& options, guard::v1::ExceptionGrant* grant) {
+  if (options.duration.empty() && options.until.empty())
+    throw UsageError("an exception needs an end: give --for DURATION or --until TIME");
+  if (!options.duration.empty()) {
+    const auto duration = parse_typed_duration(options.duration);
+    if (!duration)
+      throw UsageError("--for: " + quote(options.duration) +
+                       " is not a duration such as 48h or 7d");
+    *grant->mutable_duration() =
+        google::protobuf::util::TimeUtil::MicrosecondsToDuration(duration->count());
+    return;
+  }
+  try {
+    const auto time = parse_typed_time(options.until);
+    if (!time) throw std::invalid_argument("it is not a time such as 2026-11-30T18:00:00Z");
+    grant->mutable_expires()->set_seconds(time->seconds);
+    grant->mutable_expires()->set_nanos(time->nanos);
+  } catch (const std::invalid_argument& e) {
+    throw UsageError("--until " + quote(options.until) + ": " + e.what());
+  }
+}
+
+int grant_exception(const ExceptionOptions& options) {
+  guard::v1::ScopeChange change;
+  apply_edits(parse_edits(Edit::Kind::kSet, options.arguments),
+              change.mutable_grant()->mutable_values());
+  set_exception_end(options, change.mutable_grant());
+  warn_of_quantities(change.grant().values());
+  const auto api = connect(options);
+  tell_of_similar_scope(*api, options.key());
+  return submit_change(*api, options, change, options.dry_run);
+}
+
+int revoke_exception(const ExceptionOptions& options) {
+  guard::v1::ScopeChange change;
+  for (const std::string& path : options.arguments) change.add_revoke(find_place(path).path());
+  return submit_change(*connect(options), options, change, options.dry_run);
+}
+
+int list_exceptions(const ExceptionOptions& options) {
+  const auto listed = read_guards(*connect(options), options.key());
+  if (options.output != Output::kTable) {
+    print_message(listed, options.output);
+    return kSuccess;
+  }
+  Table table({"SCOPE", "SETTING", "VALUE", "UNTIL", "GRANTED BY", "REASON"});
+  for (const auto& scope : listed.guards())
+    for (const auto& one : scope.guard().exceptions())
+      table.add({scope_name(scope.key()), printable(one.path()),
+                 shortened(shown(exception_value(one)), kMostColumnsOfValue),
+                 utc_text(one.expires()), printable(one.granted_by()),
+                 one.reason().empty() ? "" : quote(one.reason())});
+  if (table.empty()) std::cout << "no exceptions\n";
+  table.print();
+  return kSuccess;
+}
+
+}  // namespace
+
+void add_exception(CommandSet& commands) {
+  const auto options = std::make_shared<ExceptionOptions>();
+  CLI::App& group =
+      commands.add("exception", "Let a scope exceed a lock for a limited time",
+                   [options] { return report([&] { return options->run(*options); }); });
+  group.require_subcommand(1);
+  const auto add = [&](const char* name, const char* about, int (*run)(const ExceptionOptions&),
+                       const std::string& form) -> CLI::App& {
+    CLI::App& command = *group.add_subcommand(name, about);
+    command.callback([options, run] { options->run = run; });
+    add_connection_options(command, *options);
+    add_scope_options(command, *options, form.empty() ? "all scopes" : "the instance");
+    if (form.empty()) return command;
+    command.add_option("settings", options->arguments, "Settings or map entries")
+        ->type_name(form)
+        ->required();
+    add_reason_option(command, *options);
+    add_dry_run_option(command, options->dry_run);
+    add_approval_options(command, *options);
+    return command;
+  };
+  CLI::App& grant =
+      add("grant", "Lay a temporary value over a scope's record", grant_exception, "PATH=VALUE...");
+  grant.add_option("--for", options->duration, "How long it lasts once granted: 48h, 7d")
+      ->type_name("DURATION");
+  grant.add_option("--until", options->until, "When it ends: 2026-11-30T18:00:00Z")
+      ->type_name("TIME")
+      ->excludes("--for");
+  grant.footer(
+      "Needs a reason, and the role admin on the scope of every lock that it lifts. An editor can "
+      "ask\nfor one with --propose.");
+  add("list", "List the live exceptions at, above and below a scope", list_exceptions, "");
+  add("revoke", "End exceptions now", revoke_exception, "PATH...");
+}
+
+}  // namespace writ::client

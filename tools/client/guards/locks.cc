@@ -1,0 +1,107 @@
+#include <CLI/CLI.hpp>
+#include <algorithm>
+#include <iostream>
+
+#include "schema/settings/slot.h"
+#include "tools/client/change_set.h"
+#include "tools/client/guards/commands.h"
+#include "tools/client/preview.h"
+#include "tools/client/print.h"
+#include "tools/client/record.h"
+#include "tools/client/scope_name.h"
+#include "tools/client/setting_path.h"
+#include "tools/client/setting_value.h"
+#include "tools/terminal/exit_codes.h"
+#include "tools/terminal/printable.h"
+
+namespace writ::client {
+namespace {
+
+struct LockOptions : ClientOptions {
+  std::vector<std::string> paths;
+  bool unlocks = false, dry_run = false;
+};
+
+int change_locks(const LockOptions& options) {
+  guard::v1::ScopeChange change;
+  for (const std::string& path : options.paths) {
+    if (path.find('=') != std::string::npos)
+      throw UsageError("a lock takes no value: its limit is what `writ set` stores at that scope");
+    *(options.unlocks ? change.add_unlock() : change.add_lock()) = find_place(path).path();
+  }
+  return submit_change(*connect(options), options, change, options.dry_run);
+}
+
+/// The record of a locking scope. One above the caller's own scopes is readable only through a
+/// scope that `options` name.
+flyteidl2::settings::Settings locking_record(Api& api, const ClientOptions& options,
+                                             const flyteidl2::settings::SettingsKey& key) {
+  const std::size_t level = key.domain().empty() ? 0 : key.project().empty() ? 1 : 2;
+  const bool is_above = !options.project.empty() || (level == 0 && !options.domain.empty());
+  try {
+    return read_levels(api, is_above ? options.key() : key).at(level).settings();
+  } catch (const Refused& e) {
+    if (e.refusal().code != "permission_denied") throw;
+    return {};
+  }
+}
+
+int list_locks(const ClientOptions& options) {
+  const auto api = connect(options);
+  const auto listed = read_guards(*api, options.key());
+  if (options.output != Output::kTable) {
+    print_message(listed, options.output);
+    return kSuccess;
+  }
+  Table table({"SCOPE", "SETTING", "LIMIT", "BELOW"});
+  for (const auto& one : listed.guards()) {
+    if (one.guard().locks().empty()) continue;
+    const auto record = locking_record(*api, options, one.key());
+    for (const auto& lock : one.guard().locks()) {
+      const auto slot = parse_slot(lock.path());
+      const auto limit = slot ? slot->find_in(record) : std::nullopt;
+      table.add({scope_name(one.key()), printable(lock.path()),
+                 limit ? shortened(shown(slot->describe(*limit)), kMostColumnsOfValue)
+                       : "(name your scope with -d and -p)",
+                 slot && slot->is_ordered() ? "may tighten" : "may not differ"});
+    }
+  }
+  if (table.empty()) std::cout << "no locks\n";
+  table.print();
+  for (const auto& one : listed.guards())
+    if (const auto count = one.guard().approvals(); count > 0)
+      std::cout << scope_name(one.key()) << " is protected: changes need " << count
+                << (count == 1 ? " approval\n" : " approvals\n");
+  return kSuccess;
+}
+
+}  // namespace
+
+void add_locks(CommandSet& commands) {
+  for (const bool unlocks : {false, true}) {
+    const auto options = std::make_shared<LockOptions>();
+    options->unlocks = unlocks;
+    CLI::App& command = add_client_command(
+        commands, unlocks ? "unlock" : "lock",
+        unlocks ? "Remove locks, so that the scopes below may override the settings again"
+                : "Lock settings at a scope, so that the scopes below may only tighten them",
+        options, change_locks);
+    command.add_option("paths", options->paths, "Settings, or map entries such as labels.team")
+        ->type_name("PATH...")
+        ->required();
+    add_scope_options(command, *options);
+    add_reason_option(command, *options);
+    add_dry_run_option(command, options->dry_run);
+    add_approval_options(command, *options);
+    command.footer(
+        "Needs the role admin. The limit is the value that the scope sets. Looser values below it "
+        "stay\nstored, and are capped for as long as the lock exists.");
+  }
+  const auto options = std::make_shared<ClientOptions>();
+  CLI::App& command = add_client_command(
+      commands, "locks", "List the locks and protections at, above and below a scope", options,
+      list_locks);
+  add_scope_options(command, *options, "all scopes");
+}
+
+}  // namespace writ::client

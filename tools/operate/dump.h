@@ -1,0 +1,59 @@
+#pragma once
+
+#include <filesystem>
+#include <functional>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "projections/replay/verify.h"
+
+namespace writ {
+
+/// The files of a backup directory.
+inline constexpr char kBackupDump[] = "backup.sql";
+inline constexpr char kBackupTokens[] = "tokens.json";
+inline constexpr char kBackupKey[] = "signing-key";
+inline constexpr char kBackupChecksums[] = "SHA256SUMS";
+
+/// Returns true once the user wants to stop.
+using Interrupted = std::function<bool()>;
+
+void print_progress(std::string_view line);
+
+/// The checksums of a backup's files, as `sha256sum` prints them.
+std::string backup_checksums(const std::filesystem::path& backup);
+
+/// The whole content of a small file. Throws StartError.
+std::string read_backup_file(const std::filesystem::path& file);
+
+/// The id of the log in a dump, in hex; "" if it has none.
+std::string log_id_of_dump(const std::filesystem::path& dump);
+
+/// Runs pg_dump on Writ's schemas. Throws StartError.
+void write_dump(const std::string& conninfo, const std::filesystem::path& dump,
+                const Interrupted& interrupted);
+
+/// Replaces Writ's schemas with a dump's, and runs `then`, in one transaction. Throws StartError.
+void load_dump(const std::string& conninfo, const std::filesystem::path& dump,
+               const std::string& then, const Interrupted& interrupted);
+
+/// Checks a whole log and its projections. Throws CorruptLog.
+VerifyResult verify_loaded(const std::string& conninfo, const Interrupted& interrupted);
+
+/// Loads a dump into a temporary PostgreSQL below `parent`, and verifies it there. Throws
+/// CorruptLog or StartError.
+VerifyResult trial_restore(const std::filesystem::path& dump, const std::filesystem::path& parent,
+                           const Interrupted& interrupted);
+
+/// A new directory of mode 0700. It is deleted with this object, and so is a cluster made for it.
+struct ScratchDirectory {
+  explicit ScratchDirectory(const std::filesystem::path& parent);
+  ~ScratchDirectory();
+  ScratchDirectory(const ScratchDirectory&) = delete;
+  ScratchDirectory& operator=(const ScratchDirectory&) = delete;
+
+  const std::filesystem::path path;
+};
+
+}  // namespace writ

@@ -1,0 +1,3 @@
+{{- define "writ.labels" -}}
+{{ dict "app.kubernetes.io/name" "writ" "app.kubernetes.io/instance" .Release.Name | toJson }}
+{{- end }}

@@ -1,0 +1,22 @@
+# Libraries that Writ links. Read by this build and, once installed, by find_package(Writ).
+find_package(Threads REQUIRED)
+find_package(Protobuf REQUIRED)
+find_package(OpenSSL REQUIRED)
+find_package(ZLIB REQUIRED)
+find_package(PostgreSQL REQUIRED)
+find_package(PkgConfig REQUIRED)
+pkg_check_modules(PQXX REQUIRED IMPORTED_TARGET libpqxx)
+if(PQXX_VERSION VERSION_GREATER_EQUAL 7)
+  # The API that libpqxx 6.4 and 7 share is deprecated in 7, and row counts are signed there.
+  target_compile_options(PkgConfig::PQXX INTERFACE -Wno-deprecated-declarations -Wno-sign-compare)
+endif()
+pkg_check_modules(CJOSE REQUIRED IMPORTED_TARGET cjose)
+pkg_check_modules(HTTPLIB REQUIRED IMPORTED_TARGET cpp-httplib)
+pkg_check_modules(NGHTTP2 REQUIRED IMPORTED_TARGET libnghttp2)
+pkg_check_modules(PROMETHEUS REQUIRED IMPORTED_TARGET prometheus-cpp-core)
+pkg_check_modules(SIMDJSON REQUIRED IMPORTED_TARGET simdjson)
+# Not by pkg-config, which takes minutes to walk Abseil's dependency graph on Debian 13.
+find_library(RE2_LIBRARY re2 REQUIRED)
+pkg_check_modules(YAML REQUIRED IMPORTED_TARGET yaml-0.1>=0.2.5)
+find_library(CCTZ cctz REQUIRED)
+find_package(CLI11 2.1 REQUIRED)

@@ -1,0 +1,50 @@
+#include "tools/run_main.h"
+
+#include <fcntl.h>
+
+#include <csignal>
+#include <exception>
+#include <iostream>
+#include <variant>
+
+#include "service/app/kinds.h"
+#include "tools/command_line.h"
+#include "tools/serve/serve.h"
+
+namespace writ {
+namespace {
+
+int run_parsed(const ServeOptions& options) { return serve(options); }
+
+int run_parsed(const Task& task) { return task.run(); }
+
+int run_parsed(const Answer& answer) {
+  (answer.exit_code == kSuccess ? std::cout : std::cerr) << answer.text;
+  return answer.exit_code;
+}
+
+/// Otherwise the next opened file or socket could get the number of a standard stream that the
+/// caller closed, and be used instead of it.
+void hold_closed_streams() {
+  // Opened in the wrong direction, so that reading or writing fails.
+  for (const int stream : {0, 1, 2})
+    if (fcntl(stream, F_GETFD) < 0) open("/dev/null", stream == 1 ? O_RDONLY : O_WRONLY);
+}
+
+}  // namespace
+
+int run_main(int argc, char** argv, std::vector<Definition> definitions) {
+  hold_closed_streams();
+  // When a client disconnects, return an error code instead of ending the process.
+  std::signal(SIGPIPE, SIG_IGN);
+  try {
+    set_custom_types(std::move(definitions));
+    return std::visit([](const auto& command) { return run_parsed(command); },
+                      parse_command_line(argc, argv));
+  } catch (const std::exception& e) {
+    std::cerr << "writ: " << e.what() << std::endl;
+    return kFailure;
+  }
+}
+
+}  // namespace writ
