@@ -47,16 +47,6 @@ void check_flyte_version(const SettingsCommand& command, const Latest& current) 
   }
 }
 
-[[noreturn]] void refuse_moved(const ScopeKey& key, const std::string& part,
-                               const StreamState& current, const std::string& base) {
-  throw refused_change(Code::kFailedPrecondition,
-                       current.actor + " changed the " + part + " of " + scope_phrase(key) +
-                           " at position " + std::to_string(current.position.value) +
-                           ", but this change is based on " + base + "; review it and start again",
-                       key)
-      .with_detail(conflict_with(current));
-}
-
 /// Empty for no record, and for one that cannot be read, which may still be replaced.
 std::shared_ptr<const StoredSettings> record_or_empty(PlannedState& state, const ScopeKey& key,
                                                       bool* is_corrupt = nullptr) {
@@ -89,8 +79,23 @@ class ChangePlanner {
     check_for_mirror(set_.hooks, changed.key, state_);
   }
 
-  static void check_version(const ScopeKey& key, const std::string& part, const Latest& current,
-                            StreamVersion expected) {
+  /// A viewer can make a dry run, but may not read who changed the scope, or when.
+  [[noreturn]] void refuse_moved(const ScopeKey& key, const std::string& part,
+                                 const StreamState& current, const std::string& base) const {
+    const std::string changed = " changed the " + part + " of " + scope_phrase(key);
+    const std::string advice =
+        ", but this change is based on " + base + "; review it and start again";
+    if (!set_.caller.may(Role::kAuditor, key))
+      throw refused_change(Code::kFailedPrecondition, "somebody" + changed + advice, key);
+    throw refused_change(
+        Code::kFailedPrecondition,
+        current.actor + changed + " at position " + std::to_string(current.position.value) + advice,
+        key)
+        .with_detail(conflict_with(current));
+  }
+
+  void check_version(const ScopeKey& key, const std::string& part, const Latest& current,
+                     StreamVersion expected) const {
     if (expected == kAnyVersion || expected == (current ? current->version : StreamVersion()))
       return;
     const std::string base = "version " + std::to_string(expected.value);

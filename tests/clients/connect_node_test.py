@@ -63,9 +63,10 @@ def main():
         generate(protoc, packages, PROTO, run / "generated")
         generate(protoc, packages, newer_proto(run / "newer_proto"), run / "newer")
 
-        writ = stack.enter_context(WritServer(program))
         servers = []
-        for _ in range(count_transports(run)):
+        for number in range(count_transports(run)):
+            if number % 7 == 0:  # a private PostgreSQL has 100 connections
+                writ = stack.enter_context(WritServer(program))
             server = stack.enter_context(writ.beside())
             servers.append({"url": server.url, "database": server.conninfo()})
         environment = {**os.environ, "WRIT_SERVERS": json.dumps(servers), "WRIT_FLOW": str(FLOW)}

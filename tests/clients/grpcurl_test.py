@@ -38,8 +38,10 @@ class Grpcurl(unittest.TestCase):
         self.assertIn("rpc GetSettings ( .flyteidl2.settings.GetSettingsRequest )", done.stdout, done.stderr)
 
     def test_the_customer_flow_holds(self):
+        files = sorted(FLOW.glob("*.json"))
+        self.assertEqual(len(files), 8)
         with self.writ.beside(tls=self.tls) as writ:
-            for file in sorted(FLOW.glob("*.json")):
+            for file in files:
                 step = json.loads(file.read_text())
                 done = self.call(writ, f"{SERVICE}/{step['method']}", message=step["request"])
                 self.assertEqual(done.returncode, 0, done.stderr)

@@ -11,6 +11,7 @@ import copy
 import json
 import os
 import struct
+import subprocess
 import sys
 import tempfile
 import unittest
@@ -70,12 +71,14 @@ def strict(document):
 
 class OpenApi(unittest.TestCase):
     url = None
+    headers = {}  # of two admins, by name
     scopes = 0
 
     @classmethod
     def setUpClass(cls):
         cls.session = cls.enterClassContext(requests.Session())
         cls.session.trust_env = False
+        cls.session.headers.update(cls.headers["admin"])
         cls.served = cls.session.get(cls.url + "/openapi.json").json()
         cls.document = strict(cls.served)
         cls.schema = schemathesis.openapi.from_dict(cls.document)
@@ -85,8 +88,8 @@ class OpenApi(unittest.TestCase):
         cls.call("CreateSettings", {"key": {}, "settings": SETTINGS})
 
     @classmethod
-    def call(cls, method, body):
-        response = cls.session.post(cls.url + cls.paths[method], json=body)
+    def call(cls, method, body, caller="admin"):
+        response = cls.session.post(cls.url + cls.paths[method], json=body, headers=cls.headers[caller])
         response.raise_for_status()
         return response.json()
 
@@ -97,7 +100,21 @@ class OpenApi(unittest.TestCase):
         self.call("CreateSettings", {"key": key, "settings": {"labels": {"state": "SETTING_STATE_UNSET"}}})
         first = self.call("GetHead", {})["position"]
         self.call("UpdateSettings", {"key": key, "settings": SETTINGS, "version": "1"})
+        change = {"changes": [{"key": key, "settings": {}, "version": "2"}]}
+        token = {"name": f"token-{self.scopes}", "role": "viewer", "scopes": [key["domain"]]}
+        grant = {"principal": f"group:team-{self.scopes}", "role": "viewer", "scope": key["domain"]}
+        if path.endswith("Proposal"):
+            return {"number": self.call("ApplyChanges", change | {"propose": True}, "proposer")["proposal"]}
+        if path.endswith("RevokeRole"):
+            self.call("GrantRole", grant)
+        if path.endswith("RevokeToken"):
+            self.call("CreateToken", token)
         return {
+            **dict.fromkeys(["GrantRole", "RevokeRole"], grant),
+            "CreateToken": token,
+            "RevokeToken": {"name": token["name"]},
+            "ApplyChanges": change,
+            "Resolve": {"queries": [{"key": key}]},
             **dict.fromkeys(["GetSettings", "GetSettingsForEdit", "GetSettingsAt", "Blame", "FindSimilarScope"], {"key": key}),
             **dict.fromkeys(["UpdateSettings", "PreviewChange"], {"key": key, "settings": {}, "version": "2"}),
             **dict.fromkeys(["GetEvent", "GetInclusionProof"], {"position": first}),
@@ -112,7 +129,8 @@ class OpenApi(unittest.TestCase):
         }.get(path.rpartition("/")[2], {})
 
     def send(self, case):
-        return case.call_and_validate(base_url=self.url, session=self.session, checks=CHECKS, timeout=60)
+        return case.call_and_validate(base_url=self.url, session=self.session, headers=self.headers["admin"],
+                                      checks=CHECKS, timeout=60)
 
     def test_the_document_is_valid_openapi(self):
         schemathesis.openapi.from_dict(self.served).validate()
@@ -208,7 +226,14 @@ class OpenApi(unittest.TestCase):
 if __name__ == "__main__":
     runtimes.end_on_signals()
     print(f"WRIT_SEED={SEED}", flush=True)
-    with WritServer(sys.argv.pop(1)) as writ, tempfile.TemporaryDirectory() as cache:
-        hypothesis.configuration.set_hypothesis_home_dir(cache)
-        OpenApi.url = writ.url
-        unittest.main(verbosity=2)
+    program = sys.argv.pop(1)
+    with tempfile.TemporaryDirectory() as folder:
+        hypothesis.configuration.set_hypothesis_home_dir(folder)
+        tokens = ["--token-file", f"{folder}/tokens.json"]
+        for admin in ("admin", "proposer"):
+            secret = subprocess.check_output([program, "token", "create", *tokens, "--person", "--name", admin,
+                                              "--role", "admin", "--scope", "*"], text=True).strip()
+            OpenApi.headers[admin] = {"Authorization": f"Bearer {secret}", "Writ-Reason": "a test"}
+        with WritServer(program, arguments=tokens) as writ:
+            OpenApi.url = writ.url
+            unittest.main(verbosity=2)

@@ -214,7 +214,7 @@ BOOST_AUTO_TEST_CASE(of_heavily_indexed_objects_takes_smaller_steps) {
   BOOST_TEST(remove("top").status == 200);
   BOOST_TEST(await_count(0) == 0);
   BOOST_TEST(sql("SELECT count(DISTINCT envelope::jsonb ->> 'command') FROM events"
-                 " WHERE envelope::jsonb -> 'detail' ? 'deleted_with'") == "3");
+                 " WHERE type = 'resource.removed' AND stream ~ '/[xyz]$'") == "2");
 }
 
 BOOST_AUTO_TEST_CASE(that_only_marks_them_takes_one) {

@@ -75,8 +75,8 @@ void append_one_line(std::string_view value, std::string* out) {
 
 void append_answer(const HttpResponse& response, const ResponseFraming& form, std::string* out) {
   append_head(response, form, out);
-  if (response.status != 304)
-    append_header("Content-Length", std::to_string(response.body.size()), out);
+  // Also for 304: without it, cpp-httplib's client waits for a body.
+  append_header("Content-Length", std::to_string(response.body.size()), out);
   out->append("\r\n");
   if (!form.head_only) out->append(response.body);
 }

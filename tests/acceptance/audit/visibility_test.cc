@@ -38,7 +38,7 @@ std::string substituted(std::string text, const std::string& what, const std::st
 struct Planted {
   std::string text;
   std::set<std::string> readers = {};  // roles
-  std::string but_in = "";             // the one method that tells it to everybody
+  std::set<std::string> but_in = {};   // the methods that tell it to everybody
 };
 
 const std::vector<Planted> kPlanted = {
@@ -53,14 +53,14 @@ const std::vector<Planted> kPlanted = {
     // A value of the instance that the project has always hidden.
     {"queue-h"},
     {"why-h"},
-    {"boss-h", {}, "ListPrincipals"},  // which names whoever may change the project
-    {"queue-now", {}, "GetSettingsForEdit"},
+    {"boss-h", {}, {"ListPrincipals"}},  // which names whoever may change the project
+    {"queue-now", {}, {"GetSettingsForEdit", "Resolve"}},
     // Another domain's project, and what was done to the log itself.
     {"layoffs"},
     {"queue-c"},
     {"why-c"},
-    {"boss-c", {}, "ListPrincipals"},
-    {"eraser", {}, "ListPrincipals"},
+    {"boss-c", {}, {"ListPrincipals"}},
+    {"eraser", {}, {"ListPrincipals"}},
     {"why-erased"},
 };
 
@@ -231,7 +231,7 @@ BOOST_FIXTURE_TEST_CASE(is_in_no_answer_and_no_refusal_of_any_method, Planting) 
           if (!has(answer, one.text) || has(request, one.text)) continue;
           seen.insert(role + " " + one.text);
           const bool may = role == "all" || one.readers.contains(role) ||
-                           (!one.but_in.empty() && method.ends_with(one.but_in));
+                           one.but_in.contains(method.substr(method.find('/') + 1));
           BOOST_TEST(
               may, role << " reads " << one.text << " in " << method << request << ": " << answer);
         }

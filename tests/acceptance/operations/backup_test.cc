@@ -120,7 +120,8 @@ std::string make_token(const PrivateData& data) {
 
 /// Runs the manual's first block after `text`.
 void follow_manual(const std::string& text, const PrivateData& data) {
-  follow("writ() { \"$PROGRAM\" \"$@\"; }\n" + recipe(kManual, text), data.path(),
+  // The tests start the server themselves.
+  follow("writ() { [ $1 = serve ] || \"$PROGRAM\" \"$@\"; }\n" + recipe(kManual, text), data.path(),
          {{"PROGRAM", writ_program()}});
 }
 

@@ -53,7 +53,7 @@ BOOST_AUTO_TEST_CASE(of_several_events_of_a_stream_in_one_batch_the_last_counts)
 BOOST_AUTO_TEST_CASE(streams_of_others_are_left_alone) {
   write({{{"settings"}, "settings.created", "{}", {}},
          {{"settingsx/v1:::"}, "settings.created", "{}", {}},
-         {{"resource/settings/"}, "resource.created", "not JSON", {}}});
+         {{"other/settings/"}, "other.created", "not JSON", {}}});
   BOOST_CHECK_EQUAL(rows(), "");
 }
 

@@ -46,7 +46,7 @@ BOOST_AUTO_TEST_CASE(an_unchanged_response_is_not_sent_again) {
   const RawAnswer same = ask(query, condition);
   BOOST_TEST(same.status == 304);
   BOOST_TEST(same.header("ETag") == tag);
-  BOOST_TEST(same.header("Content-Length") == "");
+  BOOST_TEST(same.header("Content-Length") == "0");
   BOOST_TEST(ask("encoding=json&message=%7B%22number%22%3A1%7D", condition).status == 200);
   BOOST_TEST(ask("encoding=json&message=%7B", "If-None-Match: *\r\n").status == 400);
   BOOST_TEST(client.exchange(post(kReadByGet, "application/json", "{}", condition)).status == 200);
