@@ -11,6 +11,13 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from typing import NamedTuple
 
+CLANG_TIDY = "clang-tidy-22"  # older ones spend most of their time in system headers
+# Tests may be inefficient, use fixed seeds, and contain wrong code on purpose.
+NOT_IN_TESTS = ("-performance-*,-bugprone-string-constructor,-bugprone-suspicious-missing-comma,"
+                "-bugprone-random-generator-seed,-bugprone-throwing-static-initialization")
+# Boost.Test turns a case into a struct.
+TEST_NAMES = "  - { key: readability-identifier-naming.StructIgnoredRegexp, value: '[a-z0-9_]+' }\n"
+
 
 class Unit(NamedTuple):
     """A translation unit of the build."""
@@ -44,12 +51,12 @@ def findings(root: Path, build: Path, files: list[str]) -> str:
         paths = units[unit]
         only = "|".join(str(path.relative_to(root)).replace(".", r"\.") for path in paths)
         in_tests = paths[0].is_relative_to(root / "tests")
-        # Tests may be inefficient, and may contain wrong code on purpose.
-        relaxed = "-performance-*,-bugprone-string-constructor,-bugprone-suspicious-missing-comma" if in_tests else ""
+        relaxed = NOT_IN_TESTS if in_tests else ""
+        config = (root / ".clang-tidy").read_text(encoding="utf-8") + (TEST_NAMES if in_tests else "")
         with tempfile.NamedTemporaryFile("w", suffix=".cc") as source:
             source.writelines(f'#include "{path}"  // NOLINT(bugprone-suspicious-include)\n' for path in paths)
             source.flush()
-            done = subprocess.run(["clang-tidy", "--quiet", f"--config-file={root / '.clang-tidy'}", "--warnings-as-errors=*",
+            done = subprocess.run([CLANG_TIDY, "--quiet", f"--config={config}", "--warnings-as-errors=*",
                                    f"--checks={relaxed}", f"--header-filter=/({only})$",
                                    source.name, "--", *unit.flags], capture_output=True, text=True, check=False)
         return "" if done.returncode == 0 else done.stdout or done.stderr or f"crashed on {only}\n"

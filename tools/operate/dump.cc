@@ -113,9 +113,9 @@ void load_dump(const std::string& conninfo, const std::filesystem::path& dump,
   run_client_program("psql", conninfo,
                      {"-qX", "--single-transaction", "--set=ON_ERROR_STOP=1",
                       "--set=VERBOSITY=terse", "--output=/dev/null", "--command",
-                      "SET client_min_messages = error; SET lock_timeout = '60s'; DROP SCHEMA IF "
-                      "EXISTS writ, writ_build CASCADE",
-                      "--file", dump, "--command", "ANALYZE writ.events;" + then},
+                      "SET client_min_messages = error; SET lock_timeout = '60s'", "--command",
+                      "DROP SCHEMA IF EXISTS writ, writ_build CASCADE", "--file", dump, "--command",
+                      "ANALYZE writ.events;" + then},
                      interrupted);
 }
 

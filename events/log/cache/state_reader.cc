@@ -10,9 +10,7 @@
 namespace writ {
 namespace {
 
-constexpr std::size_t kQueries = 2;  // one answers while the next crowd gathers
-// One at a time: the more reads share a freshness check, the less each costs.
-constexpr std::size_t kFreshnessChecks = 2;
+constexpr std::size_t kQueries = 2;                     // one answers while the next crowd gathers
 constexpr std::chrono::milliseconds kStaleAfter{1000};  // of waiting for the database
 constexpr std::size_t kAll = std::numeric_limits<std::ptrdiff_t>::max();
 constexpr std::size_t kMostLoads = 32;  // in one query: bounds what it brings
@@ -28,8 +26,7 @@ StateReader::StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, 
     : state_(std::move(state)),
       pool_(pool),
       lone_(lone),
-      heads_(kFreshnessChecks, kAll,
-             [this](const auto& all, auto deadline) { run(all, deadline); }),
+      heads_(kQueries, kAll, [this](const auto& all, auto deadline) { run(all, deadline); }),
       loads_(kQueries, kMostLoads, [this](const auto& all, auto deadline) { run(all, deadline); }) {
 }
 
