@@ -103,7 +103,7 @@ class External(Case):
         checkpoint.write_text(checkpoint.read_text().replace("\n1\n", "\n2\n"))
         self.assertIn("has lost events", writ("backup", own, *where, *key, status=2).stderr)
 
-    def test_a_restore_does_not_revive_a_token_of_the_log(self):
+    def revoked_after_the_backup(self):
         admin = token(self.data, "admin")
         until(lambda: self.server.get().status == 401)
         issued = self.server.cli("token", "create", "--name", "ci", "--role", "viewer", "--scope", "*", "--expires-in", "1d",
@@ -112,8 +112,32 @@ class External(Case):
         writ("backup", self.backup, "--no-trial", "--overwrite", *self.where)
         self.server.cli("token", "revoke", "ci", **admin)
         self.server.stop()
+        return issued
+
+    def test_a_restore_does_not_revive_a_token_of_the_log(self):
+        issued = self.revoked_after_the_backup()
         self.assertIn("confirm-access", self.restore(self.backup, "--no-trial").stderr)
         self.serve().cli("get", WRIT_TOKEN=issued, status=6)
+
+    def test_a_restore_that_is_repeated_after_a_failure_still_suspends_access(self):
+        issued = self.revoked_after_the_backup()
+        self.node.sql("ALTER ROLE serving SET default_transaction_read_only = on")
+        self.restore(self.backup, "--no-trial", status=1)
+        self.assertEqual(sql(self.owner, "SELECT count(*) FROM writ.events WHERE type LIKE '%revoked'"), "0")
+        self.node.sql("ALTER ROLE serving RESET ALL")
+        self.restore(self.backup, "--no-trial")
+        self.serve().cli("get", WRIT_TOKEN=issued, status=6)
+
+    def test_a_restore_does_not_revive_a_file_token_that_only_the_log_revoked(self):
+        admin, leaked = token(self.data, "admin"), token(self.data, "leaked")
+        self.server.cli("token", "revoke", "leaked", **admin)
+        self.server.stop()
+        advice = self.restore(self.backup, "--no-trial", status=2).stderr
+        writ(*advice.split("`")[1].split()[1:])
+        self.restore(self.backup, "--no-trial")
+        server = self.serve()
+        server.cli("get", **admin)
+        server.cli("get", **leaked, status=6)
 
     def test_only_a_good_backup_replaces_a_backup(self):
         before = (self.backup / "backup.sql").read_text()

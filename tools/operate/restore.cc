@@ -5,6 +5,7 @@
 #include <iostream>
 #include <memory>
 #include <optional>
+#include <set>
 
 #include "events/database/migrator.h"
 #include "events/database/storable_text.h"
@@ -13,6 +14,7 @@
 #include "events/log/read/history.h"
 #include "events/log/write/accept_log.h"
 #include "service/app/kinds.h"
+#include "service/identity/token_file.h"
 #include "tools/operate/connect.h"
 #include "tools/operate/database.h"
 #include "tools/operate/dump.h"
@@ -32,6 +34,17 @@ Stop all servers first, and give the database options of `writ serve`. See docs/
 constexpr char kStayClosed[] =
     "DO $$ BEGIN UPDATE writ.log_head SET needs_tokens = true;"
     " EXCEPTION WHEN undefined_column THEN NULL; END $$";
+
+// Marks a loaded dump until its loss is recorded. Otherwise a second attempt would find the log
+// equal to the backup, conclude that nothing was lost, and suspend no access.
+constexpr char kMarkUnfinished[] = "COMMENT ON SCHEMA writ IS 'unfinished restore';";
+constexpr char kMarkFinished[] = "COMMENT ON SCHEMA writ IS NULL";
+constexpr char kIsUnfinished[] =
+    "SELECT WHERE obj_description('writ'::regnamespace, 'pg_namespace') = 'unfinished restore'";
+
+constexpr char kRevokedFileTokens[] = R"sql(
+  SELECT data ->> 'id', substring(data #>> '{token,file}' FROM ':(.*)') FROM writ.policies
+  WHERE starts_with(key, 'principal/file:') AND data #> '{token,revoked}' IS NOT NULL)sql";
 
 struct RestoreOptions {
   DatabaseOptions database = {};
@@ -90,8 +103,8 @@ void check_restore_options(const RestoreOptions& options) {
 
 /// The log that a restore replaces.
 struct ReplacedLog {
-  std::string description;  ///< "" if the database has no events.
-  std::optional<Digest> root = {};
+  std::string description;          ///< "" if the database has no events.
+  std::optional<Digest> root = {};  ///< None if it is unknown, as after an unfinished restore.
   bool needs_tokens = false;
   std::string log_id = {};
 };
@@ -101,12 +114,42 @@ ReplacedLog read_replaced_log(const std::string& conninfo) {
   if (connection.exec("SELECT to_regnamespace('writ')")[0][0].is_null()) return {};
   try {
     const TreeHead head = read_tree_head(connection);
+    const bool finished = connection.exec(kIsUnfinished).empty();
     return {head.size.value == 0 ? ""
                                  : "a log that ends at position " + std::to_string(head.size.value),
-            head.root, needs_tokens(connection), head.log_id};
+            finished ? std::optional(head.root) : std::nullopt, needs_tokens(connection),
+            head.log_id};
   } catch (const StorageError&) {
     return {"a log that cannot be read", {}, true};
   }
+}
+
+/// A token that was revoked through the API stays in its file. A backup from before access was kept
+/// in the log would neither revoke nor suspend it.
+void check_revoked_file_tokens(const std::string& conninfo, const std::string& default_file) {
+  std::set<std::string> revoked, files{default_file};
+  try {
+    Connection connection(conninfo);
+    for (const auto& row : look_up(connection, kRevokedFileTokens, {})) {
+      revoked.insert(row[0].value_or(""));
+      files.insert(row[1].value_or(default_file));
+    }
+  } catch (const StorageError&) {
+    return;  // an older or damaged schema must not prevent the restore
+  }
+  std::string commands;
+  for (const std::string& file : files) {
+    try {
+      for (const Token& token : read_tokens(file))
+        if (revoked.erase(token.caller.principal) > 0)
+          commands +=
+              "; run `writ token revoke --token-file " + file + " " + token.caller.name + "`";
+    } catch (const TokenFileError&) {  // it may be another host's
+    }
+  }
+  if (!commands.empty())
+    throw client::UsageError(
+        "the restore could revive revoked tokens that are still in a token file" + commands);
 }
 
 /// Copies only files that the data directory lacks. Returns the options to sign with.
@@ -185,16 +228,18 @@ int run_restore(const RestoreOptions& options) {
       if (!options.overwrite)
         throw client::UsageError("the database has " + replaced.description +
                                  "; add --overwrite to replace it with the backup");
+      check_revoked_file_tokens(owner, options.database.data_directory / kBackupTokens);
       if (!options.no_trial) trial_restore(dump, options.database.data_directory, interrupted);
     }
     // A backup from before the first token must not open the server to anonymous callers.
     const bool closed =
         replaced.needs_tokens || std::filesystem::exists(options.directory / kBackupTokens);
-    load_dump(owner, dump, closed ? kStayClosed : "", interrupted);
+    load_dump(owner, dump, std::string(kMarkUnfinished) + (closed ? kStayClosed : ""), interrupted);
     next_step = "; the backup was loaded. Repair it, or restore another with --overwrite";
     migrate(owner, database.serving_role(), print_progress);
     if (closed) Connection(owner).exec(kStayClosed);
     const Position restored = record_restore(options, serving, replaced);
+    Connection(owner).exec(kMarkFinished);
     verify_loaded(serving, interrupted);
     std::cout << "restored and verified up to position " << restored.value << '\n';
     return kSuccess;
