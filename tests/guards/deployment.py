@@ -40,6 +40,10 @@ def gpus(count):
     return {"taskResource": {"max": {"gpu": {"state": VALUE, "quantityValue": str(count)}}}}
 
 
+def field(number, content):
+    return bytes([number << 3 | 2, len(content)]) + content
+
+
 def wait_until(condition):
     deadline = time.monotonic() + 60
     while not (result := condition()):

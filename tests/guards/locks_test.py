@@ -6,14 +6,10 @@ import subprocess
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
-from deployment import AUDIT, GPU, GUARD, RECSYS, SETTINGS, Deployment, gpus, key, main, wait_until
+from deployment import AUDIT, GPU, GUARD, RECSYS, SETTINGS, Deployment, field, gpus, key, main, wait_until
 
 LOCKED = "production locks it at 8"
 GRANT = f"exception grant {RECSYS} {GPU}=32 -m training"
-
-
-def field(number, content):
-    return bytes([number << 3 | 2, len(content)]) + content
 
 
 class Locks(Deployment):
@@ -71,6 +67,26 @@ class Locks(Deployment):
         self.assertIn("also at production/recsys", self.writ(f"set -d production {GPU}=9 --dry-run"))
         self.assertIn(f"production/recsys: {GPU} 8 -> 32", self.writ("undo 3"))
         self.writ("undo 3", status=4)
+
+    def test_the_comments_of_an_edit_show_resolved_values(self):
+        self.writ(f"set {GPU}=8 task_resource.max.cpu=2 run.default_queue=slow labels.team=ml run.max_action_concurrency=5"
+                  " app.disallow_anonymous=false task_resource.default_accelerator=nvidia-t4"
+                  " 'annotations.a=1\npod_template_name: x\u2028y\x85z\uffff'")
+        self.writ(f"set -d production {GPU}=16 task_resource.max.cpu=4 labels.team=ads labels.extra=1")
+        self.writ(f"set {RECSYS} {GPU}=32")
+        self.writ(f"lock {GPU} task_resource.max.cpu run.default_queue labels annotations.a")
+        self.writ("exception grant -d production run.default_queue=fast --for 1h -m x")
+        text = subprocess.check_output([self.program, "edit", *RECSYS.split()], text=True,
+                                       env={**self.environment("engineer"), "VISUAL": "cat"})
+        for lines in (f'## {GPU} is 8: capped by instance (asks for 32)\n{GPU}: "32"\n# overridden value: "8"  ## defined at ORG',
+                      '# task_resource.max.cpu: "2"  ## inherited from ORG', "## run.default_queue is fast: exception until",
+                      "# run.default_queue: fast  ## inherited from DOMAIN(production)", "## labels is locked by instance\n",
+                      "#   team: ml", "# run.max_action_concurrency: 5 ", "# app.disallow_anonymous: false  ## inherited",
+                      "# task_resource.default_accelerator: nvidia-t4 "):
+            self.assertIn(lines, text)
+        self.assertNotIn("extra:", text)
+        self.write("unchanged.yaml", text)
+        self.writ(f"edit {RECSYS} -f unchanged.yaml --check")
 
     def test_roles(self):
         self.lock_production()

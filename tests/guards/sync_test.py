@@ -2,8 +2,10 @@
 
 import json
 import subprocess
+import threading
+from http.server import BaseHTTPRequestHandler, HTTPServer
 
-from deployment import GPU, GUARD, RECSYS, Deployment, gpus, key, main, wait_until
+from deployment import GPU, GUARD, RECSYS, Deployment, field, gpus, key, main, wait_until
 
 
 class Sync(Deployment):
@@ -54,6 +56,23 @@ class Sync(Deployment):
         self.write("git/production/z.yml", "{}")
         self.assertIn("same scope", self.writ("sync git", status=2))
         self.assertEqual(self.head(), 2)
+
+    def test_settings_of_a_newer_server_survive_a_sync(self):
+        unknown, requests = b"\xfa\x7f\x05newer", {}
+        listing = field(1, field(1, field(2, b"a")) + b"\x10\x01" + field(3, unknown + field(4, unknown)))
+
+        class Newer(BaseHTTPRequestHandler):
+            def do_POST(self):
+                requests[self.path] = self.rfile.read(int(self.headers["Content-Length"]))
+                self.wfile.write(b"HTTP/1.0 200 OK\r\nContent-Type: application/proto\r\nConnection: close\r\n\r\n" +
+                                 (listing if self.path.endswith("ListScopes") else b""))
+
+        server = self.enterContext(HTTPServer(("127.0.0.1", 0), Newer))
+        threading.Thread(target=server.serve_forever).start()
+        self.addCleanup(server.shutdown)
+        self.write("git/a.yaml", f"{GPU}: 4\n")
+        self.writ(f"sync git --url http://127.0.0.1:{server.server_port}")
+        self.assertEqual(requests[f"/{GUARD}ApplyChanges"].count(unknown), 2)
 
     def test_a_stale_base_stops_the_sync(self):
         self.writ("set -d a labels.a=1")

@@ -21,13 +21,6 @@ namespace fs = flyteidl2::settings;
 using Levels = std::vector<fs::SettingsRecord>;
 using Entries = EffectiveValues;
 
-/// What a chain of records resolves to without guards.
-EffectiveValues unguarded(const Levels& levels) {
-  std::vector<ChainLevel> chain;
-  for (const fs::SettingsRecord& level : levels) chain.push_back({&level.settings()});
-  return effective_values(chain, resolve(chain, {}));
-}
-
 /// The paths with a value; for a map its entries.
 Entries values_of(Entries entries) {
   std::erase_if(entries, [](const auto& entry) { return !entry.value().has_value(); });
@@ -57,23 +50,42 @@ bool is_ceiling(const Setting& setting) {
                                           .empty();
 }
 
-}  // namespace
-
-EffectiveValues read_effective(Api& api, const fs::SettingsKey& key, const audit::v1::Point& at) {
+/// Nothing from a server without that method, which has no guards either.
+std::optional<EffectiveValues> call_resolve(Api& api, const fs::SettingsKey& key,
+                                            const audit::v1::Point& at, bool inherited) {
   guard::v1::ResolveRequest request;
   guard::v1::ResolveQuery& query = *request.add_queries();
   *query.mutable_key() = key;
   *query.mutable_at() = at;
+  query.set_inherited(inherited);
   try {
     const auto response = api.call<guard::v1::ResolveResponse>(request);
     if (response.scopes().empty()) throw Unreachable(api.url() + " answered without a scope");
     const guard::v1::ResolvedScope& scope = response.scopes(0);
     if (!scope.erased().empty()) throw Refused({"failed_precondition", scope.erased(), {}, {}});
-    return {scope.values().begin(), scope.values().end()};
+    return EffectiveValues(scope.values().begin(), scope.values().end());
   } catch (const Refused& e) {
     if (e.refusal().code != "unimplemented") throw;
   }
-  // A server without that method has no guards either.
+  return std::nullopt;
+}
+
+}  // namespace
+
+EffectiveValues unguarded(const Levels& levels) {
+  std::vector<ChainLevel> chain;
+  for (const fs::SettingsRecord& level : levels) chain.push_back({&level.settings()});
+  return effective_values(chain, resolve(chain, {}));
+}
+
+std::optional<ResolvedValues> read_resolved(Api& api, const fs::SettingsKey& key) {
+  auto inherited = call_resolve(api, key, {}, true);
+  if (!inherited) return std::nullopt;
+  return ResolvedValues{read_effective(api, key), *std::move(inherited)};
+}
+
+EffectiveValues read_effective(Api& api, const fs::SettingsKey& key, const audit::v1::Point& at) {
+  if (auto values = call_resolve(api, key, at, false)) return *std::move(values);
   if (at.at_case() == audit::v1::Point::AT_NOT_SET) return unguarded(read_levels(api, key));
   audit::v1::GetSettingsAtRequest past;
   *past.mutable_key() = key;

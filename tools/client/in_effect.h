@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <vector>
 
 #include "flyteidl2/settings/settings_service.pb.h"
@@ -14,6 +15,17 @@ using EffectiveValues = std::vector<guard::v1::EffectiveValue>;
 /// The server's effective values of a scope at a point, with their origins.
 EffectiveValues read_effective(Api& api, const flyteidl2::settings::SettingsKey& key,
                                const audit::v1::Point& at = {});
+
+struct ResolvedValues {
+  EffectiveValues effective;
+  EffectiveValues inherited;  ///< What the scope would get without its own record and guard.
+};
+
+/// Nothing from a server that has no guards.
+std::optional<ResolvedValues> read_resolved(Api& api, const flyteidl2::settings::SettingsKey& key);
+
+/// What a chain of records resolves to without guards.
+EffectiveValues unguarded(const std::vector<flyteidl2::settings::SettingsRecord>& levels);
 
 /// `capped by production (asks for 32)`, for a value at `key`; "" without a lock or an exception.
 std::string guard_note(const flyteidl2::settings::SettingsKey& key,

@@ -7,6 +7,8 @@
 #include <optional>
 
 #include "schema/documents/document.h"
+#include "schema/json/protojson.h"
+#include "schema/settings/slot.h"
 #include "tools/client/api.h"
 #include "tools/client/file_origin.h"
 #include "tools/client/setting_path.h"
@@ -24,7 +26,8 @@ constexpr char kErrorMark[] = "### !!";
 
 /// The value of one setting in the scopes above.
 struct Above {
-  const SettingsRecord* last = nullptr;  // the nearest scope that sets it
+  const SettingsRecord* last = nullptr;  // the scope that supplies it
+  std::string value;                     // as YAML, without the entries of a map
   struct Entry {
     std::string value;
     const SettingsRecord* from;
@@ -32,17 +35,50 @@ struct Above {
   std::map<std::string, Entry> entries;  // of a map, in effect
 };
 
-Above look_above(const Setting& setting, const std::vector<SettingsRecord>& levels) {
+std::string resolved_yaml(const Setting& setting, const audit::v1::LeafValue& value) {
+  if (value.state() == fs::SETTING_STATE_UNSET) return kUnsetToken;
+  if (setting.shape.is_string_map()) return "{}";
+  fs::Settings settings;
+  google::protobuf::Message* const leaf = setting.make_in(&settings);
+  const std::string json = R"({"state":"SETTING_STATE_VALUE",")" +
+                           setting.shape.value->json_name() + "\":" + write_json(value.value()) +
+                           "}";
+  return read_json(json, leaf, JsonMode::kRequest).error ? shown(value)
+                                                         : yaml_value(setting, *leaf);
+}
+
+Above look_above(const Setting& setting, const std::vector<SettingsRecord>& levels,
+                 const EffectiveValues& inherited) {
   Above above;
-  for (std::size_t i = 0; i + 1 < levels.size(); ++i) {
-    const fs::SettingState state = setting.state_in(levels[i].settings());
-    if (state == fs::SETTING_STATE_INHERIT) continue;
-    above.last = &levels[i];
-    if (state == fs::SETTING_STATE_UNSET) above.entries.clear();
-    if (const fs::StringMap* map = setting.map_in(levels[i].settings()))
-      for (const auto& [key, value] : map->entries()) above.entries[key] = {value, &levels[i]};
+  for (const guard::v1::EffectiveValue& one : inherited) {
+    if (leaf_of_path(one.path()) != setting.path) continue;
+    const SettingsRecord* const from = &levels.at(static_cast<std::size_t>(one.scope_level()));
+    if (one.path() == setting.path) {
+      above.last = from;
+      above.value = resolved_yaml(setting, one.value());
+    } else if (const auto slot = parse_slot(one.path()); slot && one.value().has_value()) {
+      above.entries[slot->entry.value()] = {one.value().value().string_value(), from};
+    }
   }
   return above;
+}
+
+/// The lock of a whole map is named once, and again only for the entries that it caps.
+std::string guard_comments(const Setting& setting, const fs::SettingsKey& key,
+                           const EffectiveValues& effective) {
+  std::string out;
+  for (const guard::v1::EffectiveValue& one : effective) {
+    const guard::v1::Constraint& constraint = one.constraint();
+    const bool overruled = constraint.capped() || constraint.has_exception();
+    if (leaf_of_path(one.path()) != setting.path || (!overruled && constraint.lock() != one.path()))
+      continue;
+    out += "## " + printable(one.path()) + " is " + (overruled ? shown(one.value()) + ": " : "") +
+           guard_note(key, constraint) + "\n";
+  }
+  // YAML forbids these even in a comment.
+  static const re2::RE2 noncharacter(R"([\x{FFFE}\x{FFFF}])");
+  re2::RE2::GlobalReplace(&out, noncharacter, "\uFFFD");
+  return out;
 }
 
 std::string value_at(const Setting& setting, const SettingsRecord& level) {
@@ -79,17 +115,13 @@ std::string overridden(const Setting& setting, const SettingsRecord& own, const 
   if (const fs::StringMap* map = setting.map_in(own.settings()))
     return overridden_map(setting, *map, above);
   std::string out = setting.path + ": " + value_at(setting, own) + "\n";
-  if (above.last != nullptr &&
-      setting.state_in(above.last->settings()) != fs::SETTING_STATE_INHERIT)
-    out += "# overridden value: " + value_at(setting, *above.last) + defined_at(*above.last);
+  if (above.last != nullptr) out += "# overridden value: " + above.value + defined_at(*above.last);
   return out;
 }
 
 std::string inherited(const Setting& setting, const Above& above) {
   const std::string origin = "  ## inherited from " + file_scope(above.last->key()) + "\n";
-  const bool is_map = setting.map_in(above.last->settings()) != nullptr;
-  if (!is_map || above.entries.empty())
-    return "# " + setting.path + ": " + value_at(setting, *above.last) + origin;
+  if (above.entries.empty()) return "# " + setting.path + ": " + above.value + origin;
   std::string out = "# " + setting.path + ":" + origin;
   for (const auto& [key, entry] : above.entries) {
     out += "#   " + entry_line(key, entry.value);
@@ -195,17 +227,30 @@ std::pair<int, std::size_t> nearest_key(const DocumentNode& group, std::string_v
 
 }  // namespace
 
-std::string write_settings_file(const std::vector<SettingsRecord>& levels) {
+fs::Settings replaced(const fs::Settings& current, const fs::Settings& wanted) {
+  fs::Settings settings = current;
+  for (const Setting& setting : all_settings()) {
+    setting.clear_in(&settings);
+    if (const auto* leaf = setting.find_in(wanted)) setting.make_in(&settings)->CopyFrom(*leaf);
+  }
+  return settings;
+}
+
+std::string write_settings_file(const std::vector<SettingsRecord>& levels,
+                                std::optional<ResolvedValues> resolved) {
+  if (!resolved) resolved.emplace().inherited = unguarded({levels.begin(), levels.end() - 1});
   const SettingsRecord& own = levels.back();
   std::string overrides, inheritance, available;
   for (const Setting& setting : all_settings()) {
-    const Above above = look_above(setting, levels);
+    const Above above = look_above(setting, levels, resolved->inherited);
+    const std::string notes =
+        help(setting) + guard_comments(setting, own.key(), resolved->effective);
     if (setting.state_in(own.settings()) != fs::SETTING_STATE_INHERIT)
-      overrides += help(setting) + overridden(setting, own, above);
+      overrides += notes + overridden(setting, own, above);
     else if (above.last != nullptr)
-      inheritance += help(setting) + inherited(setting, above);
+      inheritance += notes + inherited(setting, above);
     else
-      available += help(setting) + "# " + setting.path + ": " + placeholder(setting) + "\n";
+      available += notes + "# " + setting.path + ": " + placeholder(setting) + "\n";
   }
   std::string out =
       "## A line that is removed, or made a comment, is inherited from the broader scope.\n"

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <set>
 #include <string>
 #include <string_view>
@@ -9,6 +10,7 @@
 #include "flyteidl2/settings/settings_definition.pb.h"
 #include "flyteidl2/settings/settings_service.pb.h"
 #include "schema/documents/document.h"
+#include "tools/client/in_effect.h"
 
 namespace writ::client {
 
@@ -21,8 +23,13 @@ namespace writ::client {
 /// file is complete.
 ///
 /// `levels` is the chain as GetSettingsForEdit returns it, broadest first; the last is the scope's
-/// own.
-std::string write_settings_file(const std::vector<flyteidl2::settings::SettingsRecord>& levels);
+/// own. Without `resolved`, the chain has no locks or exceptions.
+std::string write_settings_file(const std::vector<flyteidl2::settings::SettingsRecord>& levels,
+                                std::optional<ResolvedValues> resolved = {});
+
+/// The new settings of the scope. Settings that this program's schema does not know stay unchanged.
+flyteidl2::settings::Settings replaced(const flyteidl2::settings::Settings& current,
+                                       const flyteidl2::settings::Settings& wanted);
 
 /// An error in a file.
 struct FileError {

@@ -53,16 +53,6 @@ path new_file(const std::string& text) {
   return name;
 }
 
-/// The new settings of the scope. Settings that this program's schema does not know stay unchanged.
-fs::Settings replaced(const fs::Settings& current, const fs::Settings& wanted) {
-  fs::Settings settings = current;
-  for (const Setting& setting : all_settings()) {
-    setting.clear_in(&settings);
-    if (const auto* leaf = setting.find_in(wanted)) setting.make_in(&settings)->CopyFrom(*leaf);
-  }
-  return settings;
-}
-
 bool confirmed(const EditOptions& options) {
   if (options.yes) return true;
   std::cerr << "Write this to " << options.scope() << "? [y/N] " << std::flush;
@@ -117,7 +107,7 @@ class EditSession {
   }
 
   int in_editor() {
-    const std::string original = write_settings_file(levels_);
+    const std::string original = write_settings_file(levels_, read_resolved(*api_, options_.key()));
     file_ = new_file(original);
     std::string shown = original;
     for (;;) {

@@ -11,6 +11,7 @@
 #include "tools/client/print.h"
 #include "tools/client/record.h"
 #include "tools/client/scope_name.h"
+#include "tools/client/settings_file.h"
 #include "tools/terminal/exit_codes.h"
 #include "tools/terminal/option_checks.h"
 #include "tools/terminal/printable.h"
@@ -120,7 +121,7 @@ class DirectoryChanges {
     gv::ScopeChange& change = *request.add_changes();
     gv::ScopeDiff& diff = *diffs.Add();
     *diff.mutable_key() = *change.mutable_key() = settings_key(scope.key, "");
-    *change.mutable_settings() = wanted.settings;
+    *change.mutable_settings() = replaced(scope.content.settings, wanted.settings);
     change.set_version(scope.version);
     for (const audit::v1::LeafChange& leaf : leaves) {
       *diff.add_leaves() = leaf;
