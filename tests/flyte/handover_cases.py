@@ -1,5 +1,7 @@
 """Import and detach."""
 
+import re
+
 import psycopg
 from flyte_database import TABLE
 from installation import Installation
@@ -71,6 +73,19 @@ class Handover(Installation):
         node = self.serve()
         node.change("a", {GPU: "8"}, lock=[GPU])
         self.assertRegex(node.cli(*IMPORT, code=3), r"(?s)a/x: .*lock.*nothing was imported")
+        self.assert_no_trace()
+
+    def test_a_row_that_needs_approval_stops_the_import_before_it_begins(self):
+        self.flyte.put({"v1::a:": settings({GPU: "8"}), "v1::b:x": settings({GPU: "4"})})
+        node = self.serve()
+        node.stop()
+        for name in ("approver", "importer"):
+            created = node.cli(*f"token create --token-file tokens --name {name} --role admin --scope * --person".split())
+        node.environment |= {"WRIT_TOKEN": re.search(r"writ_[\w-]{20,}", created)[0], "WRIT_TOKEN_FILE": "tokens"}
+        node.start()
+        node.change("b", approvals=1)
+        for options in ((), ("--dry-run",)):
+            self.assertRegex(node.cli(*IMPORT, *options, code=3), r"(?s)b/x: .*protected.*nothing was imported")
         self.assert_no_trace()
 
     def test_a_row_that_commits_just_before_the_trigger_is_checked(self):

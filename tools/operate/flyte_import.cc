@@ -223,7 +223,11 @@ class FlyteImport {
       ++missing_;
       settings::v1::PreviewChangeRequest preview;
       *preview.mutable_settings() = row.settings;
-      call<settings::v1::PreviewChangeResponse>(row.key, preview);
+      if (!call<settings::v1::PreviewChangeResponse>(row.key, preview).blocked().empty())
+        problem(row.stored.key,
+                "it reaches a protected scope, and an import cannot wait for approval",
+                "set the same values in Writ with --propose, or lift the protection for the import",
+                kExitInvalid);
     } else {
       ++present_;
       if (const std::string paths = differing_paths(row.settings, own.settings());
