@@ -5,7 +5,7 @@ import subprocess
 import psycopg
 from flyte_database import sql
 from installation import Installation
-from writ_node import GPU, until
+from writ_node import GPU, Node, key, settings, until
 
 
 def dump(url):
@@ -90,6 +90,27 @@ class Faults(Installation):
         self.flyte.sql(backup)
         until(lambda: self.flyte.sql("SELECT position FROM writ_mirror") == str(node.head()))
         self.assert_recovers(node)
+
+    def test_a_backlog_of_50001_events_rewrites_the_table(self):
+        node = self.attached()
+        node.change("untouched", {GPU: "1"})
+        node.stop()
+        self.flyte.put({"v1::untouched:": {}, "v1::foreign:": settings({GPU: "2"})}, lift_trigger=True)
+        with Node(self.program, self.database) as unmirrored:
+            scopes = ["big", *(f"big/p{number}" for number in range(999))]
+            for count in range(1, 51):
+                unmirrored.apply(*({"key": key(scope), "settings": settings({GPU: str(count + index % 2)})}
+                                   for index, scope in enumerate(scopes)))
+            unmirrored.change("big", lock=[GPU])
+            self.assertEqual(unmirrored.head() - int(self.flyte.sql("SELECT position FROM writ_mirror")), 50_001)
+        node.start()
+        node.await_mirror()
+        self.assertEqual({self.gpu(scope) for scope in scopes}, {"50"})
+        self.assertEqual((self.gpu("untouched"), self.gpu("foreign")), ("1", "2"))
+        # Only a rewrite corrects an untouched row without counting it as drift.
+        self.assertEqual(self.flyte.sql("SELECT repaired, (SELECT count(*) FROM settings) FROM writ_mirror"), "0|1002")
+        node.change("big", {GPU: "8"})
+        self.assertEqual(self.gpu("big/p998"), "8")
 
     def restore_and_confirm(self, node, accept):
         node.cli("confirm-access", "-m", "an old confirmation does not count")
