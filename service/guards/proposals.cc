@@ -110,9 +110,9 @@ gv::ReviewProposalResponse review_proposal(const GuardSources& sources,
   command.set.file_tokens = sources.token_file.unrecorded();
   command.set.reason = loaded.stored.proposal().reason();
   command.comment = context.reason;
-  const Outcome outcome =
-      submit_as_caller(sources.sequencer, context, kProposalKind, std::move(command), bytes,
-                       command_fingerprint(context.method->name(), {}, {}, std::to_string(wanted)));
+  const Outcome outcome = submit_as_caller(
+      sources.sequencer, with_attribution(context), kProposalKind, std::move(command), bytes,
+      command_fingerprint(context.method->name(), {}, {}, std::to_string(wanted)));
   const Position position = std::get<Accepted>(outcome).position;
   const RecordedEvent event = sources.past.read(
       context.deadline, [&](Connection& connection) { return read_event(connection, position); });
@@ -133,8 +133,8 @@ std::uint64_t open_proposal(Sequencer& sequencer, const RequestContext& context,
   const std::size_t bytes = bind_to_request(context, &set) + content.ByteSizeLong();
   set.dry_run = true;  // for its differences
   ProposalCommand command{ProposalCommand::Action::kOpen, {}, std::move(content), std::move(set)};
-  const Outcome outcome = submit_as_caller(sequencer, context, kProposalKind, std::move(command),
-                                           bytes, std::move(fingerprint));
+  const Outcome outcome = submit_as_caller(sequencer, with_attribution(context), kProposalKind,
+                                           std::move(command), bytes, std::move(fingerprint));
   if (const auto* accepted = std::get_if<Accepted>(&outcome)) return number(accepted->position);
   return number(std::any_cast<const ProposalId&>(std::get<Rejected>(outcome).why).number);
 }

@@ -150,4 +150,9 @@ ChangeSet to_change_set(ScopeChanges changes) {
   return set;
 }
 
+RequestContext with_attribution(RequestContext context) {
+  context.caller.attributed = !context.caller.principal.empty();
+  return context;
+}
+
 }  // namespace writ

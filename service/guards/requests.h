@@ -24,4 +24,8 @@ void require_role_on(const Caller& caller, Role role, const ScopeKey& key);
 /// Throws invalid_argument if the request has no reason, whatever the server's options say.
 void require_reason(const RequestContext& context);
 
+/// For a command that may be the first to keep access in the log: its own events name the principal
+/// too.
+RequestContext with_attribution(RequestContext context);
+
 }  // namespace writ

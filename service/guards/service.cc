@@ -66,9 +66,9 @@ gv::ApplyChangesResponse apply_set(const GuardSources& sources, const RequestCon
     set.base = checked_position(request.base_position(),
                                 sources.tables.read(context.deadline, read_head).position,
                                 "base_position");
-  if (request.propose() ||
-      std::ranges::any_of(changes, [](const auto& one) { return one.approvals() > 0; }))
-    set.file_tokens = sources.token_file.unrecorded();
+  const bool protects =
+      std::ranges::any_of(changes, [](const auto& one) { return one.approvals() > 0; });
+  if (request.propose() || protects) set.file_tokens = sources.token_file.unrecorded();
   if (request.dry_run()) return preview_set(sources, context, request, std::move(set));
   std::string fingerprint = command_fingerprint("ApplyChanges", {}, {}, stable_bytes(request));
   if (request.propose()) {
@@ -79,8 +79,9 @@ gv::ApplyChangesResponse apply_set(const GuardSources& sources, const RequestCon
                                         std::move(set), std::move(fingerprint)));
     return response;
   }
-  return written_by(
-      submit_changes(sources.sequencer, context, std::move(set), std::move(fingerprint)));
+  return written_by(submit_changes(
+      sources.sequencer, protects || request.emergency() ? with_attribution(context) : context,
+      std::move(set), std::move(fingerprint)));
 }
 
 }  // namespace

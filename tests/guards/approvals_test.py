@@ -157,6 +157,14 @@ class Approvals(Deployment):
         self.writ(f"erase {RECSYS} --path labels.key -m leak")
         self.assertNotIn("hunter2", self.writ("export"))
 
+    def test_the_first_proposal_names_its_principal(self):
+        number = self.propose(f"set {RECSYS} {GPU}=4")
+        self.assertRegex(self.writ(f"log {RECSYS} -o json"), rf'"position": ?"{number}".*"principal": ?"file:')
+
+    def test_the_first_protection_names_its_principal(self):
+        self.writ(f"protect {RECSYS}")
+        self.assertRegex(self.writ(f"log {RECSYS} -o json"), '"principal": ?"file:')
+
     def test_a_proposal_expires(self):
         number = self.propose(f"set {RECSYS} {GPU}=4")
         # Events are never older than the head, so this moves the clock of the next decision.
