@@ -32,10 +32,12 @@ std::string leaf_action(const audit::v1::LeafChange& leaf) {
 }
 
 JsonValue standard_body(const audit::v1::Change& change, const std::string& link) {
-  JsonValue data =
-      JsonValue::Object{{"position", change.position()},    {"version", change.version()},
-                        {"commandId", change.command_id()}, {"actor", change.actor()},
-                        {"reason", change.reason()},        {"link", link}};
+  JsonValue data = JsonValue::Object{{"position", change.position()},
+                                     {"commandId", change.command_id()},
+                                     {"actor", change.actor()},
+                                     {"reason", change.reason()},
+                                     {"link", link}};
+  if (change.version() > 0) data["version"] = change.version();
   if (change.has_key()) data["scope"] = scope_text(scope_key(change.key()));
   if (!change.resource().empty()) data["resource"] = change.resource();
   if (change.erased()) data["erased"] = true;

@@ -95,6 +95,8 @@ class Webhooks(unittest.TestCase):
                 {"key": key("a"), "settings": settings({path: "8"})}, {"key": key("b"), "settings": settings({GPU: "8"})}])
         proposal = self.receiver.wait_for(1)[0].json["data"]
         self.assertEqual(proposal["link"], f"https://writ.example/console/proposals/{node.head()}")
+        self.assertNotIn("version", proposal)
+        self.assertRegex(proposal["detail"]["principal"], "^file:")
         self.assertEqual(proposal["changes"], [{"scope": scope, "path": GPU, "action": "added"} for scope in "ab"])
         node.cli("set", "-d", "a", f"{GPU}=4", "--emergency", "-m", "incident")
         self.assertEqual(urgent.wait_for(1)[0].json["data"]["detail"]["emergency"], "true")
