@@ -1,5 +1,7 @@
 #pragma once
 
+#include <openssl/types.h>
+
 #include <chrono>
 #include <cstddef>
 #include <map>
@@ -48,6 +50,10 @@ OutboundUrl check_url(const std::string& url);
 
 /// Throws std::invalid_argument unless the file holds PEM certificates.
 void check_ca_file(const std::string& path);
+
+/// Requires TLS 1.2 or later, and `host` among the certificate's alternative names: cpp-httplib's
+/// own check also accepts the common name. False if `host` is invalid.
+[[nodiscard]] bool expect_tls_peer(SSL_CTX& context, const std::string& host);
 
 /// Sends one request on a new connection. Verifies the certificate and follows no redirect.
 /// Throws OutboundError, also once `stop` is requested, and what `check_url` throws.

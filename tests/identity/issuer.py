@@ -53,7 +53,7 @@ class Issuer:
                 issuer.requests.append(self.path)
                 try:
                     issuer.handlers.get(self.path, issuer._publish)(self)
-                except ConnectionError:
+                except (ConnectionError, ssl.SSLEOFError):
                     self.close_connection = True
 
             def do_POST(self):
@@ -78,6 +78,7 @@ class Issuer:
                     "-out", self.certificate)
             context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
             context.load_cert_chain(self.certificate, key)
+            context.sni_callback = lambda _socket, name, _context: setattr(self, "server_name", name)
             self._server.socket = context.wrap_socket(self._server.socket, server_side=True)
         self.url = f"{'https' if certificate_for else 'http'}://127.0.0.1:{self._server.server_port}"
         self.flags = ("--oidc-issuer", self.url, "--oidc-client-id", "writ")

@@ -144,12 +144,36 @@ class Provider(WithIssuer):
         token = self.jwt()
         self.eventually(lambda: self.accepts(token))
 
+    def test_everything_around_a_response_body_is_bounded(self):
+        self.start()
+        ok, long = b"HTTP/1.1 200 OK\r\n", b"0" * 2**20
+        chunked = ok + b"Transfer-Encoding: chunked\r\n\r\n"
+        secure = self.enterContext(Issuer("IP:127.0.0.1"))
+        for issuer, response, cause in (
+                (self.issuer, b"HTTP/1.1 200 " + long + b"\r\n\r\n", "too long"),
+                (self.issuer, b"HTTP/1.1 200 " + long[:498] + b"\r\n\r\n{}", "must match"),
+                (self.issuer, b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 " + long[:8000] + b"\r\n\r\n", "too long"),
+                (self.issuer, ok + b"A: " + long, "too long"),
+                (secure, ok + b"A: b\r\n" * 20_000, "too long"),
+                (secure, chunked + long, "too long"),
+                (secure, chunked + b"1\r\n \r\n" * 20_000 + b"2\r\n{}\r\n0\r\n\r\n", "must match")):
+            issuer.handlers["/.well-known/openid-configuration"] = lambda request, data=response: request.wfile.write(data)
+            self.assert_refused(issuer.jwt(), 503, cause, self.serve(*issuer.flags, "--oidc-ca-file", secure.certificate))
+
     def test_its_certificate_is_checked(self):
         self.start()
         good, misnamed = (self.enterContext(Issuer(name)) for name in ("IP:127.0.0.1", "DNS:other.example"))
         self.who(good.jwt(), self.serve(*good.flags, "--oidc-ca-file", good.certificate))
         self.assert_refused(good.jwt(), 503, "not trusted", self.serve(*good.flags))
         self.assert_refused(misnamed.jwt(), 503, "mismatch", self.serve(*misnamed.flags, "--oidc-ca-file", misnamed.certificate))
+
+    def test_a_host_name_is_sent_and_checked(self):
+        self.start()
+        for name, accepted in (("DNS:localhost", True), ("IP:127.0.0.1", False)):
+            issuer = self.enterContext(Issuer(name))
+            issuer.url = issuer.url.replace("127.0.0.1", "localhost")
+            server = self.serve("--oidc-issuer", issuer.url, "--oidc-client-id", "writ", "--oidc-ca-file", issuer.certificate)
+            self.assertEqual((self.accepts(issuer.jwt(), server), issuer.server_name), (accepted, "localhost"))
 
     def test_wrong_options_are_refused(self):
         for cause, flags in (("https://", ("--oidc-issuer", "http://idp.invalid")), ("--oidc-audience", self.issuer.flags[:2]),

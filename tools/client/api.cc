@@ -4,7 +4,6 @@
 #include <google/protobuf/struct.pb.h>
 #include <httplib.h>
 
-#include <fstream>
 #include <iostream>
 #include <random>
 #include <string_view>
@@ -16,6 +15,7 @@
 #include "schema/text/base64.h"
 #include "schema/text/quote.h"
 #include "schema/text/utf8.h"
+#include "service/outbound/http_client.h"
 #include "service/rpc/frame.h"
 #include "tools/terminal/printable.h"
 #include "writ/guard/v1/guard.pb.h"
@@ -82,26 +82,6 @@ std::string new_key() {
   std::string key;
   for (int i = 0; i < 32; ++i) key += "0123456789abcdef"[random() & 15u];
   return key;
-}
-
-/// Refuses a file that OpenSSL could not use later, because then nobody would learn why.
-void check_authorities(const std::string& file) {
-  if (!std::ifstream(file).good()) throw UsageError("--ca-file: cannot read " + file);
-  const std::unique_ptr<X509_STORE, void (*)(X509_STORE*)> store(X509_STORE_new(),
-                                                                 &X509_STORE_free);
-  if (X509_STORE_load_file(store.get(), file.c_str()) != 1)
-    throw UsageError("--ca-file: " + file + " has no certificate in PEM form");
-}
-
-/// Lets OpenSSL compare the names. httplib does that, too, but also accepts the subject's name,
-/// which browsers and Kubernetes' clients ignore.
-void expect_name(SSL_CTX& context, const std::string& host) {
-  X509_VERIFY_PARAM* const expected = SSL_CTX_get0_param(&context);
-  X509_VERIFY_PARAM_set_hostflags(
-      expected, X509_CHECK_FLAG_NO_PARTIAL_WILDCARDS | X509_CHECK_FLAG_NEVER_CHECK_SUBJECT);
-  if (X509_VERIFY_PARAM_set1_ip_asc(expected, host.c_str()) != 1 &&
-      X509_VERIFY_PARAM_set1_host(expected, host.data(), host.size()) != 1)
-    throw UsageError(quote(host) + " is not the name of a server");
 }
 
 /// Continues the sentence "the certificate of URL". `result` is OpenSSL's error for the chain.
@@ -230,7 +210,9 @@ struct Api::Connection {
   Connection(const Address& address, std::string url_in)
       : client(address.origin), prefix(address.prefix), url(std::move(url_in)) {
     if (!client.is_valid()) throw UsageError(quote(url) + " is not the URL of a server");
-    if (SSL_CTX* const context = client.ssl_context()) expect_name(*context, address.host);
+    if (SSL_CTX* const context = client.ssl_context();
+        context != nullptr && !expect_tls_peer(*context, address.host))
+      throw UsageError(quote(address.host) + " is not the name of a server");
     client.set_keep_alive(true);
     client.set_tcp_nodelay(true);
     client.set_connection_timeout(kConnectTime);
@@ -320,7 +302,11 @@ Api::Api(const Server& server)
   // The server takes a bare "writ" for a CLI of version 0.1.
   connection_->headers.emplace("User-Agent", "writ-client");
   if (!server.ca_file.empty()) {
-    check_authorities(server.ca_file);
+    try {
+      check_ca_file(server.ca_file);
+    } catch (const std::invalid_argument& e) {
+      throw UsageError(std::string("--ca-file: ") + e.what());
+    }
     connection_->client.set_ca_cert_path(server.ca_file);
   }
   if (server.token.empty()) return;
