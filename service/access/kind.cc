@@ -38,7 +38,7 @@ void stage_access_change(const AccessCommand& command, const identity::v1::Acces
   // Not the rights at authentication: an admin who was just revoked must not grant them back.
   const Caller caller = current_rights(reader, caller_ref(command.caller));
   std::vector<NewEvent> events = decide_access(change, caller, reader);
-  if (!events.empty() && command.check_protection) command.check_protection(change, reader);
+  if (!events.empty() && command.check) command.check(change, reader);
   reader.stage(std::move(events));
   const bool revokes = change.has_revoke() || change.has_revoke_token();
   if (revokes && caller.may(Role::kAdmin, RoleScope::everywhere()) &&

@@ -21,8 +21,8 @@ struct AccessCommand {
   /// The caller has the database's credentials, not grants, and may remove the last admin.
   bool by_operator = false;
   std::string issuer = {};  ///< Of OIDC. Without one, groups and people cannot act as admins.
-  /// Throws ConnectError for a change that needs approval. May be empty.
-  std::function<void(const identity::v1::AccessChange&, Reader&)> check_protection = {};
+  /// Throws ConnectError for a change that needs approval or exceeds a limit. May be empty.
+  std::function<void(const identity::v1::AccessChange&, Reader&)> check = {};
 };
 
 StreamKind access_kind();

@@ -16,6 +16,8 @@ constexpr std::chrono::milliseconds kRevocationDelay{1000};
 constexpr std::chrono::seconds kDirectoryWait{3};
 constexpr std::chrono::seconds kDirectoryPollTimeout{2};
 constexpr std::chrono::seconds kDirectoryLoadTimeout{64};
+constexpr std::size_t kMaxDirectoryBytes = 64 << 20;
+constexpr std::size_t kDirectoryEntryOverheadBytes = 768;
 
 struct LogReplaced : std::runtime_error {
   LogReplaced()
@@ -26,6 +28,12 @@ struct LogReplaced : std::runtime_error {
 
 Timestamp last_operator_action(const RestoreState& state) {
   return std::max(state.restored_at, state.confirmed_at);
+}
+
+/// Whether it differs from an unknown principal. A revoked token of a file overrides the file.
+bool affects_authentication(const PrincipalRights& one) {
+  return !one.caller.grants.empty() || !one.secret_sha256.empty() || one.signed_out ||
+         one.caller.principal.starts_with(kFilePrincipal);
 }
 
 }  // namespace
@@ -100,6 +108,14 @@ bool AccessDirectory::has_permanent_admin() {
   });
 }
 
+void AccessDirectory::require_room() {
+  const std::scoped_lock lock(mutex_);
+  if (bytes_ >= kMaxDirectoryBytes)
+    throw ConnectError(Code::kFailedPrecondition,
+                       "grants and tokens have reached their limit of 64 MiB; revoke unused grants "
+                       "and expired tokens first");
+}
+
 void AccessDirectory::follow(const std::stop_token& stop) {
   std::unique_lock lock(mutex_);
   wake_.wait(lock, stop, [this] { return wanted_; });
@@ -146,12 +162,17 @@ void AccessDirectory::load(Connection& connection, const LogProgress& progress) 
       last_operator_action(restore) <= last_operator_action(restore_))
     throw LogReplaced();
   std::vector<Entry> changed;
+  bool any = false;
+  const auto take = [&](const std::string& payload) {
+    any = true;
+    auto entry = std::make_shared<PrincipalRights>(parse_policy<identity::v1::Principal>(payload));
+    entry->bytes = payload.size() + kDirectoryEntryOverheadBytes;
+    if (affects_authentication(*entry) || find(entry->caller.principal))
+      changed.push_back(std::move(entry));
+  };
   read_changed_principals(connection, progress.continues ? mark_.position : Position(),
-                          progress.head.position, [&](const std::string& payload) {
-                            changed.push_back(std::make_shared<const PrincipalRights>(
-                                parse_policy<identity::v1::Principal>(payload)));
-                          });
-  if (!progress.continues || (first_.value == 0 && !changed.empty()))
+                          progress.head.position, take);
+  if (!progress.continues || (first_.value == 0 && any))
     first_ = first_principal_position(connection);
   mark_ = progress.head;
   restore_ = restore;
@@ -168,10 +189,16 @@ void AccessDirectory::load(Connection& connection, const LogProgress& progress) 
   if (!progress.continues) {
     by_id_.clear();
     by_secret_.clear();
+    bytes_ = 0;
   }
   for (const Entry& entry : changed) {
-    if (const Entry before = std::exchange(by_id_[entry->caller.principal], entry))
-      by_secret_.erase(before->secret_sha256);
+    if (const auto before = by_id_.extract(entry->caller.principal)) {
+      by_secret_.erase(before.mapped()->secret_sha256);
+      bytes_ -= before.mapped()->bytes;
+    }
+    if (!affects_authentication(*entry)) continue;
+    by_id_.emplace(entry->caller.principal, entry);
+    bytes_ += entry->bytes;
     if (!entry->revoked && !entry->secret_sha256.empty()) by_secret_[entry->secret_sha256] = entry;
   }
 }

@@ -27,8 +27,8 @@ struct DirectoryOptions {
   std::function<void(const std::string&)> warn;
 };
 
-/// Every principal of the log, in memory, so that authentication costs no query. From its first
-/// use, a thread follows the log on a connection of its own. Thread-safe.
+/// The principals that can affect authentication, in memory, so that it costs no query. From its
+/// first use, a thread follows the log on a connection of its own. Thread-safe.
 class AccessDirectory {
  public:
   using Entry = std::shared_ptr<const PrincipalRights>;
@@ -58,6 +58,9 @@ class AccessDirectory {
   std::vector<std::string> tokens_of_file(const std::string& file);
   /// Whether somebody is admin on `*` without an expiry.
   bool has_permanent_admin();
+  /// Throws ConnectError if the principals have reached their memory limit. Nothing can be evicted,
+  /// so call it before adding to them.
+  void require_room();
 
  private:
   using Clock = std::chrono::steady_clock;
@@ -77,6 +80,7 @@ class AccessDirectory {
   std::mutex mutex_;
   std::condition_variable_any wake_, polled_;
   std::unordered_map<std::string, Entry> by_id_, by_secret_;
+  std::size_t bytes_ = 0;  // of the entries of by_id_
   Status status_;
   bool wanted_ = false;
   std::string failure_;                        // of the last poll, for callers

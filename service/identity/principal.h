@@ -36,6 +36,7 @@ struct PrincipalRights {
   std::string file;           ///< As `host:path`, of an entry of a token file.
   bool revoked = false;
   std::optional<Timestamp> signed_out;
+  std::size_t bytes = 0;  ///< What it counts towards the limit of AccessDirectory.
 
   /// Whether it is neither revoked nor expired.
   bool valid_at(Timestamp time) const {

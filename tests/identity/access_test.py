@@ -242,6 +242,24 @@ class Servers(Installation):
         self.assertEqual(len(self.writ("grants", "-d", "staging").splitlines()), 3)
         self.assertEqual(send(self.server, ACCESS + "ListPrincipals", self.root, {"cursor": "x"}).status, 400)
 
+    def test_grants_and_tokens_are_bounded_by_bytes_and_revoking_makes_room(self):
+        self.serve()
+        admin = self.issue("a" * 128, "admin", "*")
+        large = {"role": "viewer", "scopes": [f"{'d' * 63}/{i:063}" for i in range(1000)]}
+        for count in range(140):  # half a MiB each
+            response = send(self.server, ACCESS + "CreateToken", admin, {"name": f"t{count}", **large})
+            if response.status != 200:
+                break
+        self.assertIn("limit of 64 MiB", response.text)
+        self.assertGreater(count, 120)
+        self.server.restart()
+        self.eventually(lambda: self.accepts(admin))
+        grant = {"principal": "group:ml", "role": "viewer", "scope": "*"}
+        for propose in (False, True):
+            self.assertIn("limit of 64 MiB", send(self.server, ACCESS + "GrantRole", admin, grant | {"propose": propose}).text)
+        self.revoke_token("t0")
+        self.call(ACCESS + "GrantRole", grant)
+
     def test_without_the_database_access_lasts_as_long_as_stale_reads(self):
         strict = self.serve()
         token = self.issue("ci", "viewer", "*")

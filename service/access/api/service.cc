@@ -39,7 +39,11 @@ identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
     require_role(context, Role::kAdmin, RoleScope::everywhere(),
                  "the scope concerned, or --propose");
   AccessCommand access;
-  access.check_protection = require_unprotected;
+  access.check = [directory = &sources.directory](const identity::v1::AccessChange& decided,
+                                                  Reader& reader) {
+    require_unprotected(decided, reader);
+    if (decided.has_grant() || decided.has_create_token()) directory->require_room();
+  };
   access.caller = context.caller;
   access.issuer = sources.authenticator.options().oidc.issuer;
   validate_access_change(&change, context.caller, access.issuer);
@@ -60,6 +64,7 @@ identity::v1::ChangeAccessResponse change_access(const AccessSources& sources,
     change.set_secret_sha256(hex(secret_hash(response.secret())));
   }
   if (propose) {
+    sources.directory.require_room();
     response.set_proposal(propose_access(sources, context, std::move(change)));
     return response;
   }
