@@ -36,7 +36,7 @@ def make_token(program, file, role, scope, *more, name=None):
 def main():
     runtimes.end_on_signals()
     program, *arguments = sys.argv[1:]
-    chromium = runtimes.need("chromium", "install chromium")
+    chromium = runtimes.need("chromium-headless-shell", "tools/setup --all installs it")
     packages = runtimes.installed_npm_packages()
     with contextlib.ExitStack() as stack:
         # Inside of the packages' folder, where Node finds them.

@@ -28,7 +28,8 @@ class Story(Deployment):
         with tempfile.TemporaryDirectory(dir=runtimes.installed_npm_packages()) as run:
             for file in (HERE / "story.mjs", HERE.parent / "clients/console/browser.mjs"):
                 shutil.copy(file, run)
-            environment = {**self.environment("root"), "WRIT_CHROMIUM": runtimes.need("chromium", "install chromium"),
+            environment = {**self.environment("root"),
+                           "WRIT_CHROMIUM": runtimes.need("chromium-headless-shell", "tools/setup --all installs it"),
                            "WRIT_SCREENSHOTS": str(runtimes.ROOT / "console"),
                            "STORY": json.dumps({"act": act, "link": link, "tokens": self.tokens, "folder": str(self.folder)})}
             subprocess.run(["node", "story.mjs"], cwd=run, env=environment, check=True, timeout=600)

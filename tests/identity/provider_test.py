@@ -101,7 +101,8 @@ class RealProvider(Installation):
 
 
 if __name__ == "__main__":
-    CHROMIUM, NGINX_PROGRAM = (runtimes.need(name, "tools/setup --all installs it") for name in ("chromium", "nginx"))
+    CHROMIUM, NGINX_PROGRAM = (runtimes.need(name, "tools/setup --all installs it")
+                               for name in ("chromium-headless-shell", "nginx"))
     BROWSER, PROVIDER = runtimes.installed_npm_packages(), provider_packages()
     KUBECTL = kubectl_test.program(33)
     FLYTE = runtimes.installed_python_packages("flyte", flyte_cli_test.PINS) / "bin/flyte"

@@ -57,12 +57,21 @@ export async function signIn(page, secret) {
 
 /** `rules`: only these, instead of all. */
 export async function checkAccess(page, rules) {
-  await page.evaluate(axe);
+  if (!await page.evaluate(() => 'axe' in globalThis)) await page.evaluate(`${axe};undefined`);
   const violations = await page.evaluate(async (only) => {
     const {violations: found} = await globalThis.axe.run({runOnly: only, resultTypes: ['violations']});
     return found.map(({id, nodes}) => `${id}: ${nodes.slice(0, 3).map((node) => `${node.html}\n${node.failureSummary}`).join('\n')}`);
   }, rules ?? ['wcag2a', 'wcag2aa', 'wcag21aa', 'wcag22aa', 'best-practice']);
   assert.deepEqual(violations, []);
+}
+
+/** Screenshots and accessibility checks of a page's current state, in light and then in dark. */
+export async function checkThemes(page, name) {
+  for (const [colorScheme, rules] of [['light'], ['dark', ['color-contrast', 'link-in-text-block']]]) {
+    await page.emulateMedia({colorScheme});
+    await page.screenshot({path: `${shots}/${name}_${colorScheme}.png`, fullPage: true});
+    await checkAccess(page, rules);
+  }
 }
 
 /** Screens by name, each with its address and words that it shows. */
@@ -71,11 +80,7 @@ export function testScreens(screens, at = url) {
     test(`${name} opens in light, in dark and in a small window, and is accessible`, async () => {
       const {page, done} = await open(path, {at, colorScheme: 'light'});
       await page.getByText(words).first().waitFor();
-      await page.screenshot({path: `${shots}/${name}_light.png`, fullPage: true});
-      await checkAccess(page);
-      await page.emulateMedia({colorScheme: 'dark'});
-      await page.screenshot({path: `${shots}/${name}_dark.png`, fullPage: true});
-      await checkAccess(page, ['color-contrast']);
+      await checkThemes(page, name);
       await page.setViewportSize(SMALL);
       await page.screenshot({path: `${shots}/${name}_small.png`, fullPage: true});
       assert.ok(await page.evaluate(() => document.documentElement.scrollWidth) <= SMALL.width, 'it has to be scrolled sideways');

@@ -303,8 +303,9 @@ test('every length of a log up to 32 continues every shorter one', async () => {
     const faults = [];
     let count = 0;
     for (let to = 1; to <= size; ++to) {
+      const proofs = await Promise.all(Array.from({length: to}, (_, i) => consistencyProof(i + 1, to)));
       for (let from = 1; from <= to; ++from, ++count) {
-        const {fromRoot, toRoot, hashes = []} = await consistencyProof(from, to);
+        const {fromRoot, toRoot, hashes = []} = proofs[from - 1];
         const [before, after] = [{size: String(from), root: fromRoot}, {size: String(to), root: toRoot}];
         if (!await continues(before, after, hashes)) faults.push(`${from} of ${to} is refused`);
         if (await continues({...before, root: btoa('-'.repeat(32))}, after, hashes)) faults.push(`${from} of ${to} with another root is taken`);

@@ -1,5 +1,7 @@
 // The test data: who changed which settings, and why.
 
+import {request as post} from 'node:http';
+
 const value = (kind, text) => ({state: 'SETTING_STATE_VALUE', [`${kind}Value`]: text});
 const quantity = (text) => value('quantity', text);
 const entries = (map) => ({state: 'SETTING_STATE_VALUE', mapValue: {entries: map}});
@@ -57,8 +59,14 @@ export async function writeMany(url) {
     for (let team = 0; team < 302; ++team)
       records.push([{domain, project: `team-${team}`}, {taskResource: {max: {cpu: quantity(String(team % 64 + 1))}}, labels: entries({team: `team-${team}`})}]);
   }
+  // fetch would take several times the CPU.
+  const create = ([key, settings]) => new Promise((resolve, reject) => {
+    post(`${url}/flyteidl2.settings.SettingsService/CreateSettings`, {method: 'POST', headers: {'Content-Type': 'application/json'}}, (response) => {
+      response.resume().on('end', () => (response.statusCode === 200 ? resolve() : reject(new Error(`CreateSettings: ${response.statusCode}`))));
+    }).on('error', reject).end(JSON.stringify({key, settings}));
+  });
   const writer = async () => {
-    for (let record; (record = records.pop());) await write(url, [record]);
+    for (let record; (record = records.pop());) await create(record);
   };
   await Promise.all(Array.from({length: 32}, writer));
 }
