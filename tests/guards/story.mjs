@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import {test} from 'node:test';
-import {checkAccess, open, ready, shots} from './browser.mjs';
+import {checkThemes, open, ready} from './browser.mjs';
 
 const {act, link, tokens, folder} = JSON.parse(process.env.STORY);
 const GPU = 'setting/task_resource.max.gpu?scope=production';
@@ -17,14 +17,11 @@ async function as(who, path) {
 }
 const press = (page, name) => page.getByRole('button', {name, exact: true}).click();
 const see = (page, text) => page.getByText(text).first().waitFor();
+const lockRow = (page) => page.getByRole('region', {name: 'Locks'}).getByRole('row', {name: 'production task_resource.max.gpu 8', exact: true});
 
 async function look(page, name, text) {
   await see(page, text);
-  for (const colorScheme of ['light', 'dark']) {
-    await page.emulateMedia({colorScheme});
-    await page.screenshot({path: `${shots}/guard_${name}_${colorScheme}.png`, fullPage: true});
-  }
-  await checkAccess(page);
+  await checkThemes(page, `guard_${name}`);
 }
 
 async function confirm(page, reason, button) {
@@ -50,16 +47,20 @@ const ACTS = {
     await press(admin, 'Protection…');
     await confirm(admin, 'Two people', 'Save');
     await admin.getByRole('link', {name: 'ads', exact: true}).click();
-    await look(admin, 'capped', '(asks for 16)');
+    await look(admin, 'capped', '(16 requested)');
     await see(admin, 'changes need 1 approval');
 
     const engineer = await as('engineer', `${GPU}/recsys`);
+    await look(engineer, 'locked', 'by production at 8');
     await edit(engineer, '32');
     await see(engineer, 'production locks it at 8');
     await look(engineer, 'refused', 'needs the role admin on production');
     await confirm(engineer, 'Ranking model', 'Propose');
     await see(engineer, 'another person than the proposer');
     assert.equal(await engineer.getByRole('button', {name: 'Approve'}).count(), 0);
+    await engineer.getByRole('link', {name: 'Guardrails'}).click();
+    await lockRow(engineer).getByRole('link').click();
+    await see(engineer, 'by production at 8');
   },
 
   async approve() {
@@ -68,6 +69,7 @@ const ACTS = {
     await press(admin, 'Approve');
     await see(admin, 'approved by admin');
     await admin.getByRole('link', {name: 'Guardrails'}).click();
+    await lockRow(admin).waitFor();
     await look(admin, 'list', 'Approvals needed');
     await admin.getByRole('link', {name: 'Overview'}).click();
     await look(admin, 'overview', 'capped');

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import {execFileSync, spawn} from 'node:child_process';
 import {once} from 'node:events';
 import {test} from 'node:test';
-import {checkAccess, open, ready, shots} from './browser.mjs';
+import {checkThemes, open, ready} from './browser.mjs';
 
 const {WRIT_URL: url, WRIT_OTHER_URL: other, WRIT_ISSUER: issuer, WRIT_PROGRAM: program, WRIT_CONFIDENTIAL_URL: confidential} = process.env;
 const writ = (token, ...words) => execFileSync(program, words, {encoding: 'utf8', stdio: 'pipe', env: {...process.env, WRIT_TOKEN: token}});
@@ -51,8 +51,8 @@ test('a session works on every server, from no other origin, and until sign-out'
   await press(page, 'ann@example.com');
   await press(page, 'Sign out');
   await page.getByRole('link', {name: /Sign in with/}).waitFor();
-  await page.screenshot({path: `${shots}/sso.png`});
-  await checkAccess(page);
+  await page.getByText('Or use a token.').waitFor();
+  await checkThemes(page, 'sso');
   assert.deepEqual(await page.context().cookies(url), []);
 });
 
@@ -72,8 +72,7 @@ test('an admin grants, issues and revokes, and sees the past', async () => {
   await dialog.getByLabel('Scope').fill('staging');
   await press(dialog, 'Grant');
   await dialog.getByText(/needs the role admin on staging/).waitFor();
-  await page.screenshot({path: `${shots}/access_grant.png`});
-  await checkAccess(page);
+  await checkThemes(page, 'access_grant');
   await dialog.getByLabel('Scope').fill('production/recsys');
   await dialog.getByLabel('Reason').fill('new team');
   await press(dialog, 'Grant');
@@ -88,8 +87,8 @@ test('an admin grants, issues and revokes, and sees the past', async () => {
   assert.match(writ(secret, 'whoami'), /issued by\s+ann@example.com/);
   await press(dialog, 'Close');
   await ready(page);
-  await page.screenshot({path: `${shots}/access.png`});
-  await checkAccess(page);
+  await page.getByRole('row', {name: /deploy.*The token expires/}).waitFor();
+  await checkThemes(page, 'access');
   const then = new Date().toISOString();
 
   for (const [one, label] of [[page.getByRole('row', {name: /deploy/}), 'Revoke token'], [row, 'Revoke role']]) {

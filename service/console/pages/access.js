@@ -8,10 +8,11 @@ import {commandBox, field, searchForm} from './parts.js';
 import {texts} from './texts.js';
 import {absolute, moment} from './time.js';
 
+/** @import {Me} from '../messages' */
+
 /**
  * @typedef {{role: string, scope: string, grantedBy?: string, grantedAt?: string}} Grant
  * @typedef {{id: string, name: string, grants: Grant[], token?: {id: string, expires?: string}}} Principal
- * @typedef {{name: string, roles: {role: string, scopes: string[]}[]}} Me
  */
 
 const SERVICE = 'writ.identity.v1.AccessService/';
@@ -109,7 +110,7 @@ function rowsOf(principal, administered) {
   const {id, name, token, grants} = principal;
   return grants.map((grant) => h('tr', {},
       h('th', {scope: 'row'}, name, h('p', {class: 'hint'}, id),
-          token?.expires && h('p', {class: 'hint'}, texts.expires(absolute(new Date(token.expires))))),
+          token?.expires && h('p', {class: 'hint'}, words.expires(absolute(new Date(token.expires))))),
       h('td', {}, grant.role), h('td', {}, h('code', {}, grant.scope)),
       h('td', {}, grant.grantedBy ?? words.tokenFile, grant.grantedAt && [', ', moment(grant.grantedAt)]),
       administered.length > 0 && h('td', {}, administered.some((held) => covers(held, grant.scope)) && revokeButtons(principal, grant))));

@@ -121,7 +121,12 @@ function signIn(why) {
       h('p', {class: 'hint'}, texts.signInHelp), h('pre', {}, "writ token create --name me --role editor --scope '*'")));
   main.removeAttribute('aria-busy');
   secret.focus();
-  ssoLink().then((link) => link && secret.form.querySelector('#why').before(link));
+  ssoLink().then((link) => {
+    if (!link) return;
+    const prompt = secret.form.querySelector('#why');
+    prompt.before(link);
+    if (!why) prompt.textContent = texts.access.orToken;
+  });
 }
 
 function trouble(error, signal) {

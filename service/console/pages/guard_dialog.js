@@ -9,22 +9,27 @@ import {differences, nameOf, scopeLink} from './parts.js';
 import {entryOf, schema, settingOf} from './schema.js';
 import {texts} from './texts.js';
 
+/** @import {Me, ScopeDiff} from '../messages' */
+
 const SHOWN_EFFECTS = 10;
 const HOURS = [1, 8, 24, 48, 168, 720];
 
+/** @type {Me['roles']} */
 let roles = [];
-/** @param {{roles: {role: string, scopes: string[]}[]}} me */
+/** @param {Me} me */
 export function useRolesOf(me) {
   roles = me.roles;
 }
 /** @param {string} scope */
 const isAdmin = (scope) => roles.some(({role, scopes}) => role === 'admin' && scopes.some((one) => one === '*' || chainOf(scope).includes(one)));
 
+const leafDiffs = /** @type {(change: Partial<ScopeDiff> & {type?: string}) => HTMLElement} */ (differences);
+
 /**
- * @param {{key: object, leaves: object[]}[]} diffs
+ * @param {ScopeDiff[]} diffs
  * @return {HTMLElement[]}
  */
-export const scopeDiffs = (diffs) => diffs.map(({key, leaves}) => h('div', {class: 'scope-diff'}, scopeLink(scopeText(key)), differences({leaves})));
+export const scopeDiffs = (diffs) => diffs.map(({key, leaves}) => h('div', {class: 'scope-diff'}, scopeLink(scopeText(key)), leafDiffs({leaves})));
 
 /**
  * What to add to a form whose change needs approval.
@@ -34,8 +39,9 @@ export const scopeDiffs = (diffs) => diffs.map(({key, leaves}) => h('div', {clas
  */
 export const approvalFields = (scope, blocked) => [
   h('p', {class: 'past'}, blocked.replace(/ Use --propose.*/, '').replace(/^an? |^changing|^(un)?locking/, (word) => word[0].toUpperCase() + word.slice(1))),
-  isAdmin(scope) && h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'emergency', onchange: ({target}) => {
-    target.form.querySelector('.primary').textContent = target.checked ? texts.guard.applyNow : texts.guard.propose;
+  isAdmin(scope) && h('label', {class: 'check'}, h('input', {type: 'checkbox', name: 'emergency', onchange: (/** @type {{target: HTMLInputElement}} */ {target}) => {
+    const send = target.form?.querySelector('.primary');
+    if (send) send.textContent = target.checked ? texts.guard.applyNow : texts.guard.propose;
   }}), texts.guard.emergency)];
 
 /**
@@ -46,7 +52,7 @@ export const approvalFields = (scope, blocked) => [
  */
 export async function submitChange(change, form, isBlocked) {
   const emergency = isBlocked && form.has('emergency');
-  const {proposal} = await applyChanges({changes: [change], emergency, propose: isBlocked && !emergency}, form.get('reason').trim());
+  const {proposal} = await applyChanges({changes: [change], emergency, propose: isBlocked && !emergency}, String(form.get('reason')).trim());
   if (proposal) history.pushState(null, '', to(`proposals/${proposal}`, {at: ''}));
   refresh();
   notice(proposal ? texts.guard.proposed(proposal) : texts.guard.saved);
@@ -63,6 +69,7 @@ export async function submitChange(change, form, isBlocked) {
 export function reviewGuard(scope, title, changeOf, signal, fields = []) {
   const [preview, trouble] = [h('div', {class: 'stack'}), h('p', {class: 'wrong', role: 'alert'})];
   const send = h('button', {class: 'primary', disabled: true}, texts.save);
+  /** @type {{change: object, blocked?: string}} */
   let shown;
   let latest;
   const showPreview = async () => {
@@ -72,13 +79,14 @@ export function reviewGuard(scope, title, changeOf, signal, fields = []) {
     if (change !== latest) return;
     shown = {change, blocked};
     trouble.textContent = message ?? '';
-    preview.replaceChildren(message ? '' : h('div', {class: 'stack'}, differences({leaves: diffs[0]?.leaves, type: 'settings.'}),
+    preview.replaceChildren(message ? '' : h('div', {class: 'stack'}, leafDiffs({leaves: diffs[0]?.leaves, type: 'settings.'}),
         h('p', {class: 'hint'}, texts.guard.affects(effects.length, Boolean(nextCursor))), scopeDiffs(effects.slice(0, SHOWN_EFFECTS)),
         blocked && approvalFields(scope, blocked)));
     send.textContent = blocked ? texts.guard.propose : texts.save;
     send.disabled = Boolean(message);
   };
   let sending = Promise.resolve(false);
+  /** @param {Event} event */
   const submit = (event) => {
     event.preventDefault();
     form.inert = true;
@@ -122,9 +130,11 @@ export const choiceField = (name, label, options, chosen) => h('div', {class: 'f
 export async function askForException(scope, path, signal, refused) {
   const known = await schema();
   const type = entryOf(path) === null ? settingOf(known, path).type : 'string';
+  /** @param {string} text */
   const typed = (text) => (type === 'bool' ? {true: true, false: false}[text] ?? text : type === 'accelerator' ? {device: text} : text);
-  const changeOf = (form) => ({grant: {duration: `${form.get('hours') * 3600}s`,
-    values: applied({}, new Map([[path, {after: refused ? refused.value : typed(form.get('value').trim())}]]), known)}});
+  /** @param {FormData} form */
+  const changeOf = (form) => ({grant: {duration: `${Number(form.get('hours')) * 3600}s`,
+    values: applied({}, new Map([[path, {after: refused ? refused.value : typed(String(form.get('value')).trim())}]]), known)}});
   return reviewGuard(scope, texts.guard.exceptionFor(nameOf(scope)), changeOf, signal, [
     refused ? h('p', {role: 'alert'}, refused.message.replace(/ Ask an admin.*/, ''))
         : h('div', {class: 'field'}, h('label', {for: 'guard-value'}, path), h('input', {id: 'guard-value', name: 'value', required: true, autocomplete: 'off'})),

@@ -11,10 +11,12 @@ import {brief, entryOf, valueOf} from './schema.js';
 import {texts} from './texts.js';
 import {absolute} from './time.js';
 
+/** @import {Constraint, Guard, Me} from '../messages' */
+
 /**
  * @param {string} scope
  * @param {AbortSignal} signal
- * @return {Promise<Map<string, object>>} The guards at, above and below it, by scope.
+ * @return {Promise<Map<string, Guard>>} The guards at, above and below it, by scope.
  */
 export async function guardsAround(scope, signal) {
   const guards = new Map();
@@ -27,17 +29,18 @@ export async function guardsAround(scope, signal) {
 }
 
 /**
- * @param {object} [constraint]
+ * @param {Constraint} [constraint]
  * @return {'exception' | 'capped' | 'locked' | undefined}
  */
 export const stateOf = (constraint) => constraint && (constraint.exception ? 'exception' : constraint.capped ? 'capped' : 'locked');
 
 /**
  * @param {string} scope
- * @param {object} [constraint]
- * @return {(HTMLElement | undefined)[]} The note on its exception, then that on its lock.
+ * @param {Constraint} [constraint]
+ * @return {(HTMLElement | '' | undefined)[]} The note on its exception, then that on its lock.
  */
 export function guardNotes(scope, {lock, lockedAt, limit, capped, requested, exception} = {}) {
+  /** @type {(state: string, sentence: string, parts: object) => HTMLElement} */
   const note = (state, sentence, parts) => h('span', {class: 'guard-note'}, h('span', {class: `badge is-${state}`}, texts.guard.states[state]), ' ', fill(sentence, parts));
   const sentence = requested ? texts.guard.cappedBy : limit?.value === undefined ? texts.guard.by : texts.guard.lockedBy;
   return [exception && note('exception', texts.guard.until, {time: absolute(new Date(exception.expires))}),
@@ -46,7 +49,7 @@ export function guardNotes(scope, {lock, lockedAt, limit, capped, requested, exc
 
 /**
  * The buttons for one setting and its entries. An editor's change becomes a proposal.
- * @param {{me: object, at?: object, signal: AbortSignal}} context
+ * @param {{me: Me, at?: object, signal: AbortSignal}} context
  * @param {string} scope
  * @param {import('./resolver.js').Leaf[]} leaves
  * @return {Promise<unknown[]>}
@@ -55,10 +58,11 @@ export async function guardButtons({me, at, signal}, scope, leaves) {
   if (at || !mayEdit(me, scope)) return [];
   const {locks = [], exceptions = []} = leaves.some(({constraint}) => constraint) && (await guardsAround(scope, signal)).get(scope) || {};
   return leaves.map(({path, from, constraint}) => {
-    const named = (text) => (entryOf(path) === null ? text : `${text}: ${entryOf(path)}`);
+    const named = (/** @type {string} */ text) => (entryOf(path) === null ? text : `${text}: ${entryOf(path)}`);
+    /** @type {(text: string, onclick: () => unknown) => HTMLElement} */
     const button = (text, onclick) => h('button', {type: 'button', onclick}, named(text));
-    const edit = (field) => button(texts.guard[field], () => reviewGuard(scope, `${texts.guard[field]}: ${nameOf(scope)}`, () => ({[field]: [path]}), signal));
-    const has = (list) => list.some((one) => one.path === path);
+    const edit = (/** @type {'lock' | 'unlock' | 'revoke'} */ field) => button(texts.guard[field], () => reviewGuard(scope, `${texts.guard[field]}: ${nameOf(scope)}`, () => ({[field]: [path]}), signal));
+    const has = (/** @type {{path: string}[]} */ list) => list.some((one) => one.path === path);
     const isWholeMap = leaves.length > 1 && entryOf(path) === null;
     return [has(locks) ? edit('unlock') : from === scope && !has(exceptions) && edit('lock'), has(exceptions) && edit('revoke'),
       constraint?.lock && !isWholeMap && atLevel(constraint.lockedAt, scope) !== scope && button(texts.guard.ask, () => askForException(scope, path, signal))];
@@ -67,12 +71,13 @@ export async function guardButtons({me, at, signal}, scope, leaves) {
 
 /**
  * Says whether a scope is protected, and lets its editors change that.
- * @param {{me: object, at?: object, signal: AbortSignal}} context
+ * @param {{me: Me, at?: object, signal: AbortSignal}} context
  * @param {string} scope
  * @param {{approvals: number, protectedAt: string}} resolved
  * @return {HTMLElement | false}
  */
 export function protectionBar({me, at, signal}, scope, {approvals, protectedAt}) {
+  /** @type {[number, string][]} */
   const options = [0, 1, 2, 3, 4, 5].map((count) => [count, count ? String(count) : texts.guard.unprotected]);
   const change = () => reviewGuard(scope, `${texts.guard.protection}: ${nameOf(scope)}`, (form) => ({approvals: Number(form.get('approvals'))}), signal,
       [choiceField('approvals', texts.guard.approvals, options, approvals || 1)]);

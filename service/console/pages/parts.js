@@ -63,7 +63,7 @@ export function differences({leaves = [], erased, type}, scope, aside = () => nu
       scope === undefined || key || aspect && !['lock', 'exception'].includes(aspect) ? h('code', {}, path) : h('a', {class: 'path', href: toSetting(leafOf(path), scope)}, path), ' ',
       side('del', valueOf(before)), before && after && h('span', {class: 'arrow', 'aria-hidden': 'true'}, ' → '),
       side('ins', valueOf(after)),
-      after?.expires && h('span', {class: 'aside'}, ' ', fill(texts.guard.until, {time: absolute(new Date(after.expires))})), aside(told[i]))));
+      after?.expires && [' ', h('span', {class: 'aside expiry'}, fill(texts.guard.until, {time: absolute(new Date(after.expires))}))], aside(told[i]))));
 }
 
 /** The first of many differences, and a button for the rest. On paper they are all there. */

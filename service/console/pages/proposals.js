@@ -1,23 +1,26 @@
 // The list of proposals and guardrails, and the review of one proposal.
 
-import {here, refresh, scopeText, to, toChange, toSetting} from './address.js';
-import {call, nullFor} from './api.js';
+import {chainOf, here, refresh, scopeKey, scopeText, to, toChange, toSetting} from './address.js';
+import {call, levelsOf, nullFor} from './api.js';
 import {fill, h} from './dom.js';
 import {mayEdit} from './editing.js';
 import {saidAt} from './edits.js';
 import {scopeDiffs} from './guard_dialog.js';
 import {guardsAround} from './guards.js';
-import {scopeLink} from './parts.js';
+import {heldBy, levelOf, mayRead, scopeLink} from './parts.js';
 import {brief, leafOf} from './schema.js';
 import {texts} from './texts.js';
 import {absolute, moment} from './time.js';
 
-const SERVICE = 'writ.guard.v1.ProposalService/';
+/** @import {Guard, Me, Proposal, ScopeKey} from '../messages' */
 
-/** @typedef {{signal: AbortSignal, params: URLSearchParams, schema: object, me: object}} Context */
+const SERVICE = 'writ.guard.v1.ProposalService/';
+const PARALLEL_READS = 32;
+
+/** @typedef {{signal: AbortSignal, params: URLSearchParams, schema: object, me: Me}} Context */
 /** @typedef {{title: string, content: unknown[], isAlwaysNow: boolean}} Screen */
 
-/** @param {{state: string, approvers?: string[], approvalsNeeded: number}} proposal */
+/** @param {Proposal} proposal */
 const stateText = ({state, approvers = [], approvalsNeeded}) =>
   texts.guard.closed[state.split('_').at(-1)] ?? texts.guard.waiting(approvers.length, approvalsNeeded);
 
@@ -32,25 +35,55 @@ const section = (title, columns, rows, links) => h('section', {'aria-label': tit
         h('tbody', {}, rows.map((cells) => h('tr', {}, cells.map((cell) => h('td', {}, cell)))))));
 
 /**
+ * @param {Me} me
+ * @param {string} scope
+ * @return {string} The scope or, if the reader may not read it, one of theirs below it.
+ */
+const readableAt = (me, scope) => !mayRead(scope) && heldBy(me).find((/** @type {string} */ held) => chainOf(held).includes(scope)) || scope;
+
+/**
+ * @param {Me} me
+ * @param {string} scope
+ * @param {string} path
+ */
+const placeCells = (me, scope, path) => [scopeLink(scope), h('a', {class: 'path', href: toSetting(leafOf(path), readableAt(me, scope))}, path)];
+
+/**
+ * A lock's limit is what its scope stores.
+ * @param {Context} context
+ * @param {string} scope
+ * @param {Guard} guard
+ * @return {Promise<unknown[][]>}
+ */
+async function lockRows({signal, schema, me}, scope, {locks}) {
+  if (!locks) return [];
+  const levels = await levelsOf(scopeKey(readableAt(me, scope)), signal).catch(nullFor('permission_denied'));
+  return locks.map(({path}) => [...placeCells(me, scope, path), h('code', {}, brief(saidAt(levels?.[levelOf(scope)].settings, path, schema)))]);
+}
+
+/**
  * @param {Context} context
  * @return {Promise<Screen>}
  */
-async function guardrails({signal, params, schema}) {
+async function guardrails(context) {
+  const {signal, params, schema, me} = context;
   const all = params.has('all');
   const [guards, page] = await Promise.all([guardsAround('', signal),
     call(`${SERVICE}ListProposals`, {all, cursor: params.get('before')}, signal).catch(nullFor('permission_denied'))]);
-  const rows = (field, more) => [...guards].flatMap(([scope, guard]) => (guard[field] ?? []).map((one) =>
-    [scopeLink(scope), h('a', {class: 'path', href: toSetting(leafOf(one.path), scope)}, one.path), ...more(one)]));
+  const locks = [];
+  for (const unread = [...guards]; unread.length;)
+    locks.push(...await Promise.all(unread.splice(0, PARALLEL_READS).map(([scope, guard]) => lockRows(context, scope, guard))));
+  const exceptions = [...guards].flatMap(([scope, guard]) => (guard.exceptions ?? []).map((one) => [...placeCells(me, scope, one.path),
+    [h('code', {}, brief(saidAt(one.value, one.path, schema))), ' ', fill(texts.guard.until, {time: absolute(new Date(one.expires))})],
+    one.grantedBy && [h('b', {}, one.grantedBy), ' ', h('q', {}, one.reason)]]));
   return {title: texts.guard.title, isAlwaysNow: true, content: [h('h1', {}, texts.guard.title),
-    page && section(texts.guard.proposals, [texts.reason, texts.scope, texts.guard.proposer, texts.guard.state], (page.proposals ?? []).map((one) => [
+    page && section(texts.guard.proposals, [texts.reason, texts.scope, texts.guard.proposer, texts.guard.state], (page.proposals ?? []).map((/** @type {Proposal} */ one) => [
       h('a', {href: to(`proposals/${one.number}`)}, `${one.number}: ${one.reason}`),
       one.scopes.length === 1 ? scopeLink(scopeText(one.scopes[0])) : texts.scopes(one.scopes.length), [one.proposer, ', ', moment(one.created)], stateText(one)]),
     [h('a', {href: here({all: !all && 'yes', before: ''})}, all ? texts.guard.onlyOpen : texts.guard.alsoClosed),
       page.nextCursor && h('a', {href: here({before: page.nextCursor})}, texts.guard.more)]),
-    section(texts.guard.exceptions, [texts.scope, texts.setting, texts.value, texts.lastChange], rows('exceptions', (one) => [
-      [h('code', {}, brief(saidAt(one.value, one.path, schema))), ' ', fill(texts.guard.until, {time: absolute(new Date(one.expires))})],
-      one.grantedBy && [h('b', {}, one.grantedBy), ' ', h('q', {}, one.reason)]])),
-    section(texts.guard.locks, [texts.scope, texts.setting], rows('locks', () => [])),
+    section(texts.guard.exceptions, [texts.scope, texts.setting, texts.value, texts.lastChange], exceptions),
+    section(texts.guard.locks, [texts.scope, texts.setting, texts.guard.limit], locks.flat()),
     section(texts.guard.protection, [texts.scope, texts.guard.approvals], [...guards].filter(([, one]) => one.approvals).map(([scope, one]) => [scopeLink(scope), one.approvals])),
   ]};
 }
@@ -62,6 +95,7 @@ async function guardrails({signal, params, schema}) {
 function reviewForm(number, obstacle) {
   const trouble = h('p', {class: 'wrong', role: 'alert'});
   const comment = h('input', {id: 'comment', maxlength: 1000, autocomplete: 'off'});
+  /** @param {string} method */
   const send = (method) => () => call(SERVICE + method, {number}, undefined, comment.value.trim()).then(refresh, (error) => {
     trouble.textContent = error.message;
   });
@@ -80,6 +114,7 @@ export async function proposals(context, number) {
   const {proposal, diffs, effects = [], nextCursor, stale, moved, blocked} =
       await call(`${SERVICE}GetProposal`, {number, cursor: context.params.get('after')}, context.signal);
   const isOpen = proposal.state === 'PROPOSAL_STATE_OPEN';
+  /** @type {(title: string, ...content: unknown[]) => HTMLElement} */
   const card = (title, ...content) => h('section', {class: 'card stack'}, h('h2', {}, title), content);
   return {title: texts.guard.proposal(number), isAlwaysNow: true, content: [
     h('div', {class: 'title'}, h('p', {class: 'over'}, h('span', {class: `badge ${isOpen ? 'is-exception' : ''}`}, stateText(proposal)), ' ',
@@ -93,6 +128,6 @@ export async function proposals(context, number) {
     card(texts.guard.difference, diffs ? scopeDiffs(diffs) : h('p', {class: 'hint'}, texts.erased)),
     stale ? card(texts.guard.stale, h('p', {}, stale), moved && scopeDiffs([moved]))
         : isOpen && card(texts.guard.affects(effects.length, Boolean(nextCursor)), scopeDiffs(effects), nextCursor && h('a', {href: here({after: nextCursor})}, texts.guard.more)),
-    isOpen && proposal.scopes.every((key) => mayEdit(context.me, scopeText(key))) && reviewForm(number, stale ? texts.guard.stale : blocked),
+    isOpen && proposal.scopes.every((/** @type {ScopeKey} */ key) => mayEdit(context.me, scopeText(key))) && reviewForm(number, stale ? texts.guard.stale : blocked),
   ]};
 }

@@ -4,17 +4,19 @@ import {chainOf, scopeKey} from './address.js';
 import {call} from './api.js';
 import {UNSET, entryOf, leafOf, valueOf} from './schema.js';
 
+/** @import {Constraint, ResolvedScope, StoredValue} from '../messages' */
+
 const MAX_QUERIES = 200;
 const LEVELS = ['SCOPE_LEVEL_ORG', 'SCOPE_LEVEL_DOMAIN', 'SCOPE_LEVEL_PROJECT'];
 
-/** @typedef {{path: string, value: unknown, from: string, hidden: object[], constraint?: object}} Leaf */
+/** @typedef {{path: string, value: unknown, from: string, hidden: {value: unknown, from: string}[], constraint?: Constraint}} Leaf */
 
 /**
  * @param {string | undefined} level
  * @param {string} scope
  * @return {string} The scope of that level, at or above `scope`.
  */
-export const atLevel = (level, scope) => chainOf(scope)[Math.max(LEVELS.indexOf(level), 0)];
+export const atLevel = (level, scope) => chainOf(scope)[Math.max(LEVELS.indexOf(level ?? ''), 0)];
 
 /**
  * @param {{scope: string, at?: object, inherited?: boolean}[]} queries
@@ -23,6 +25,7 @@ export const atLevel = (level, scope) => chainOf(scope)[Math.max(LEVELS.indexOf(
  * @return {Promise<{leaves: Leaf[], approvals: number, protectedAt: string, erased?: string}[]>}
  */
 export async function resolve(queries, signal, path) {
+  /** @type {ResolvedScope[]} */
   const responses = [];
   while (responses.length < queries.length) {
     const next = queries.slice(responses.length, responses.length + MAX_QUERIES).map(({scope, at, inherited}) => ({key: scopeKey(scope), inherited, at: at || undefined}));
@@ -30,6 +33,7 @@ export async function resolve(queries, signal, path) {
   }
   return responses.map(({values = [], approvals = 0, protectedAt, erased}, i) => {
     const {scope} = queries[i];
+    /** @param {StoredValue} one */
     const stored = ({value, scopeLevel}) => ({value: valueOf(value), from: atLevel(scopeLevel, scope)});
     const leaves = values.map((one) => ({path: one.path, ...stored(one), hidden: (one.hidden ?? []).map(stored), constraint: one.constraint}));
     return {leaves, approvals, protectedAt: atLevel(protectedAt, scope), erased};

@@ -71,6 +71,8 @@ export function textsIn(language) {
       leastRole: '最低角色',
       grantedBy: '授予者',
       actions: '操作',
+      expires: (when) => `令牌将于 ${when} 过期。`,
+      orToken: '或使用令牌。',
       tokenFile: '令牌文件',
       more: '显示更多',
       kind: '授予对象',
