@@ -115,7 +115,8 @@ Caller Authenticator::identify(const HttpRequest& request) const {
   const std::string hash = ours ? secret_hash(*secret) : "";
   const bool issued = ours && directory_.find_by_secret(hash);
   const Token* token = ours && !issued ? find_token(hash, known->tokens) : nullptr;
-  if (ours && !issued && token == nullptr && known->error.empty()) {  // it may be new
+  if (ours && !issued && token == nullptr &&
+      (known->error.empty() || !known->exists)) {  // it may be new
     known = this->known(true);
     token = find_token(hash, known->tokens);
   }

@@ -44,6 +44,12 @@ class Grants(Installation):
         self.writ("verify")
         self.assertEqual(set(editors()), {"root", "lead"})
 
+    def test_a_token_file_that_appears_is_read_at_once(self):
+        away = self.file.rename(self.home / "away")
+        self.eventually(lambda: not self.accepts(self.root))
+        away.rename(self.file)
+        self.who(self.root)
+
     def test_a_recreated_token_differs_in_history(self):
         secrets, ids = [], []
         for role in ("editor", "admin"):
