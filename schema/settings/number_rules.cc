@@ -1,5 +1,6 @@
 #include "schema/settings/number_rules.h"
 
+#include <algorithm>
 #include <map>
 #include <optional>
 #include <string>
@@ -7,6 +8,7 @@
 #include "schema/formats/quantity.h"
 #include "schema/formats/quantity_advice.h"
 #include "schema/settings/leaf_rules.h"
+#include "schema/settings/setting.h"
 
 namespace writ {
 namespace {
@@ -32,45 +34,23 @@ std::string allowed_integers(const IntegerRule& rule) {
   return rule.zero_means().empty() ? range : "0 (" + rule.zero_means() + ") or " + range;
 }
 
-/// Compares the quantities of one group with those of the same names in another. Paths end with a
-/// dot.
-void check_group(const pb::Message& lower, const std::string& lower_path, const pb::Message& upper,
-                 const std::string& upper_path, Violations* violations) {
-  std::map<std::string, std::string> limits;
-  for_each_leaf(upper, [&](const Leaf& leaf) {
-    if (leaf.has_value() && rules_of(*leaf.field).has_quantity()) {
-      limits[leaf.path] = text_value(leaf);
+/// By the path of a quantity: the path of the one that it must not exceed.
+std::map<std::string, std::string> find_upper_bounds() {
+  std::map<std::string, std::string> bounds;
+  for (const Setting& upper : all_settings()) {
+    if (!rules_of(*upper.steps.back()).has_quantity()) continue;
+    std::size_t offset = 0;
+    for (const pb::FieldDescriptor* step : upper.steps) {
+      if (const std::string& sibling = rules_of(*step).upper_bound_of(); !sibling.empty()) {
+        const std::string lower =
+            std::string(upper.path).replace(offset, step->name().size(), sibling);
+        GOOGLE_CHECK(find_setting(lower)) << "a rule names a field that does not exist: " << lower;
+        bounds[lower] = upper.path;
+      }
+      offset += step->name().size() + 1;
     }
-  });
-  for_each_leaf(lower, [&](const Leaf& leaf) {
-    const auto limit_text = limits.find(leaf.path);
-    if (!leaf.has_value() || limit_text == limits.end()) return;
-    const auto value = as_quantity(text_value(leaf));
-    const auto limit = as_quantity(limit_text->second);
-    if (!value || !limit || *value <= *limit) return;
-    const std::string path = lower_path + leaf.path;
-    violations->push_back({path, "invalid " + path + " " + shown_value(text_value(leaf)) +
-                                     ": must not be above " + upper_path + leaf.path + " " +
-                                     shown_value(limit_text->second)});
-  });
-}
-
-void check_groups_in(const pb::Message& group, const std::string& prefix, Violations* violations) {
-  const pb::Reflection* reflection = group.GetReflection();
-  std::vector<const pb::FieldDescriptor*> present;
-  reflection->ListFields(group, &present);
-  for (const pb::FieldDescriptor* field : present) {
-    if (!field->message_type() || is_leaf(*field->message_type())) continue;
-    const pb::Message& upper = reflection->GetMessage(group, field);
-    const std::string upper_path = prefix + field->name() + ".";
-    check_groups_in(upper, upper_path, violations);
-    const std::string& sibling = rules_of(*field).upper_bound_of();
-    if (sibling.empty()) continue;
-    const pb::FieldDescriptor* lower = group.GetDescriptor()->FindFieldByName(sibling);
-    GOOGLE_CHECK(lower) << "a rule names a field that does not exist: " << sibling;
-    check_group(reflection->GetMessage(group, lower), prefix + sibling + ".", upper, upper_path,
-                violations);
   }
+  return bounds;
 }
 
 }  // namespace
@@ -111,8 +91,19 @@ void check_not_negative(const std::vector<Leaf>& leaves, Violations* violations)
   }
 }
 
-void check_upper_bounds(const flyteidl2::settings::Settings& settings, Violations* violations) {
-  check_groups_in(settings, "", violations);
+void check_upper_bounds(const std::vector<Leaf>& leaves, Violations* violations) {
+  static const auto bounds = find_upper_bounds();
+  for (const Leaf& leaf : leaves) {
+    const auto bound = bounds.find(leaf.path);
+    if (!leaf.has_value() || bound == bounds.end()) continue;
+    const auto upper = std::ranges::find(leaves, bound->second, &Leaf::path);
+    if (upper == leaves.end() || !upper->has_value()) continue;
+    const auto value = as_quantity(text_value(leaf)), limit = as_quantity(text_value(*upper));
+    if (!value || !limit || *value <= *limit) continue;
+    violations->push_back({leaf.path, "invalid " + leaf.path + " " + shown_value(text_value(leaf)) +
+                                          ": must not be above " + upper->path + " " +
+                                          shown_value(text_value(*upper))});
+  }
 }
 
 }  // namespace writ

@@ -19,6 +19,6 @@ void check_not_negative(const std::vector<Leaf>& leaves, Violations* violations)
 
 /// A quantity must not be larger than the one of the same name in the group that limits it:
 /// `min.cpu` not above `max.cpu`.
-void check_upper_bounds(const flyteidl2::settings::Settings& settings, Violations* violations);
+void check_upper_bounds(const std::vector<Leaf>& leaves, Violations* violations);
 
 }  // namespace writ

@@ -65,7 +65,7 @@ std::vector<Violation> validate_settings(const st::Settings* settings,
   check_quantities(leaves, &violations);
   check_enum_options(leaves, &violations);
   check_not_negative(leaves, &violations);
-  check_upper_bounds(*settings, &violations);
+  check_upper_bounds(leaves, &violations);
   check_map_entries(leaves, &violations);
   check_texts(leaves, &violations);
   check_map_sizes(leaves, &violations);

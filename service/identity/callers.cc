@@ -90,6 +90,9 @@ Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
   caller.is_person = caller.attributed = true;
   caller.issued = identity.issued;
   caller.expires = identity.expires;
+  const auto groups = directory.find_groups(identity.groups);
+  caller.groups.reserve(groups.size() + 1);
+  caller.grants.reserve(groups.size());
   const auto add = [&](const AccessDirectory::Entry& entry) {
     if (!entry) return;
     if (entry->signs_out(caller))
@@ -101,7 +104,7 @@ Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
   add(directory.find(caller.principal));
   if (!identity.user.empty())
     add(directory.find(caller.groups.emplace_back(user_principal(identity.user))));
-  for (const auto& group : directory.find_groups(identity.groups)) {
+  for (const auto& group : groups) {
     caller.groups.push_back(group->caller.principal);
     add(group);
   }

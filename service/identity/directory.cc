@@ -83,6 +83,7 @@ AccessDirectory::Entry AccessDirectory::find_by_secret(const std::string& secret
 std::vector<AccessDirectory::Entry> AccessDirectory::find_groups(
     const std::vector<std::string>& names) {
   std::vector<Entry> groups;
+  groups.reserve(names.size());
   std::string id;
   const std::scoped_lock lock(mutex_);
   for (const std::string& name : names)

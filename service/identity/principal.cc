@@ -9,7 +9,10 @@
 namespace writ {
 
 std::string oidc_principal(const std::string& issuer, const std::string& subject) {
-  return kOidcPrincipal + issuer + "#" + subject;
+  std::string id = kOidcPrincipal;
+  id.reserve(id.size() + issuer.size() + 1 + subject.size());
+  id.append(issuer).append("#").append(subject);
+  return id;
 }
 
 std::string user_principal(std::string user) {

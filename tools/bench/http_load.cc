@@ -24,6 +24,7 @@
 #include <chrono>
 #include <cstdio>
 #include <cstring>
+#include <deque>
 #include <functional>
 #include <random>
 #include <stdexcept>
@@ -55,6 +56,7 @@ struct Options {
   int idle = 0;
   int skip = 0;
   bool overload = false;
+  bool back_off = true;
   std::string tag = "w";
   int each = 1;
   std::string settings;
@@ -326,8 +328,13 @@ Counts run(std::vector<Connection>& connections, double seconds,
   std::vector<epoll_event> events(connections.size());
   std::vector<char> buffer(64 * 1024);
   std::string answer;
+  std::deque<std::pair<Clock::time_point, Connection*>> retries;
   while (open > 0) {
-    const int ready = epoll_wait(epoll, events.data(), static_cast<int>(events.size()), 10'000);
+    for (; !retries.empty() && retries.front().first <= Clock::now(); retries.pop_front())
+      start(*retries.front().second);
+    const int ready = epoll_wait(epoll, events.data(), static_cast<int>(events.size()),
+                                 retries.empty() ? 10'000 : 1);
+    if (ready == 0 && !retries.empty()) continue;
     if (ready < 0 && errno == EINTR) continue;  // tools/bench/backup stops and resumes it
     if (ready <= 0) throw std::runtime_error("no answer within 10 s");
     const auto now = Clock::now();
@@ -336,19 +343,20 @@ Counts run(std::vector<Connection>& connections, double seconds,
       const ssize_t got = recv(connection.fd, buffer.data(), buffer.size(), 0);
       if (got <= 0 && overload == nullptr)
         throw std::runtime_error("the server closed a connection");
-      if (got > 0) {
-        connection.in.append(buffer.data(), static_cast<std::size_t>(got));
-        if (!take_answer(connection, answer)) continue;
-      }
+      if (got > 0) connection.in.append(buffer.data(), static_cast<std::size_t>(got));
+      // An eviction's 503 can arrive together with the response before it.
+      const bool dropped = !take_answer(connection, answer);
+      if (dropped && got > 0) continue;
       const bool rejected =
           overload != nullptr && answer.find("\r\nRetry-After") != std::string::npos;
-      if (got <= 0 || rejected ||
+      if (dropped || rejected ||
           (overload != nullptr && answer.find("\r\nConnection: close") != std::string::npos)) {
-        ++(got <= 0 ? counts.dropped : rejected ? counts.rejected : counts.answered);
+        ++(dropped ? counts.dropped : rejected ? counts.rejected : counts.answered);
         close(std::exchange(connection.fd, -1));
         connection.in.clear();
-        if (now < until)
-          start(connection);
+        const auto retry = now + std::chrono::seconds(overload->back_off ? 1 : 0);
+        if (retry < until)
+          retries.emplace_back(retry, &connection);
         else
           --open;
         continue;
@@ -362,10 +370,12 @@ Counts run(std::vector<Connection>& connections, double seconds,
         ++connection.version;
       }
       const std::string request = now < until ? next(connection) : "";
-      if (request.empty())
-        --open;
-      else
+      if (!request.empty()) {
         send_request(connection, request);
+        continue;
+      }
+      --open;
+      epoll_ctl(epoll, EPOLL_CTL_DEL, connection.fd, nullptr);  // it may be evicted while idle
     }
   }
   close(epoll);
@@ -474,7 +484,8 @@ int main(int argc, char** argv) {
   app.add_option("--path", options.path);
   app.add_option("--body", options.body, "of kind path: POST this");
   app.add_option("--type", options.type, "content type of --body");
-  app.add_option("--overload", options.overload, "reconnect at once when rejected or closed");
+  app.add_option("--overload", options.overload, "reconnect when rejected or closed");
+  app.add_option("--back-off", options.back_off, "first wait the second of Retry-After");
   app.add_option("--idle", options.idle, "silent connections beside the others");
   app.add_option("--tag", options.tag, "prefix of the records that update writes; new each run");
   app.add_option("--collection", options.collection, "path where create puts its objects");

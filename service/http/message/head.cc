@@ -41,6 +41,15 @@ bool is_digits(std::string_view text) {
 
 // Bytes from 0x80 on are allowed: `Writ-Reason` is UTF-8, and its reader checks that.
 bool is_field_value(std::string_view text) {
+  // A JWT is long. Fixed blocks without branches let the compiler vectorize.
+  for (constexpr std::size_t kBlock = 32; text.size() >= kBlock; text.remove_prefix(kBlock)) {
+    unsigned char controls = 0;
+    for (std::size_t i = 0; i < kBlock; ++i) {
+      const auto byte = static_cast<unsigned char>(text[i]);
+      controls |= static_cast<unsigned char>((byte < 0x20) | (byte == 0x7f));
+    }
+    if (controls != 0) break;
+  }
   return std::all_of(text.begin(), text.end(), [](char c) {
     const auto byte = static_cast<unsigned char>(c);
     return byte == '\t' || (byte >= 0x20 && byte != 0x7f);

@@ -22,7 +22,10 @@ BOOST_AUTO_TEST_SUITE(more_writes_than_may_wait)
 
 BOOST_AUTO_TEST_CASE(are_turned_away_and_the_others_recorded) {
   const TestDatabase database;
-  WritProcess writ(database);
+  // Otherwise, depending on timing, the memory budget refuses requests before the queue does.
+  auto options = on(database);
+  options.insert(options.end(), {"--body-memory-bytes", "4000000000"});
+  WritProcess writ(options);
   ApiClient reader(writ.port());
   BOOST_TEST(reader.get("/healthz").status == 200);
   Connection holder(database.conninfo());
