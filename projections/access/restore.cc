@@ -16,7 +16,7 @@ RestoreState restore_state_of(const LookupRows& rows) {
   RestoreState state;
   for (const auto& row : rows) {
     const bool confirms = row[0] == "t";
-    (confirms ? state.confirmed : state.restored) = {std::stoll(*row[1])};
+    (confirms ? state.confirmed : state.restored).value = std::stoll(*row[1]);
     (confirms ? state.confirmed_at : state.restored_at) =
         Timestamp(std::chrono::microseconds(std::stoll(*row[2])));
   }

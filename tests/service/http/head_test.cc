@@ -117,6 +117,15 @@ const Row kRows[] = {
 
 BOOST_AUTO_TEST_SUITE(http_head)
 
+BOOST_AUTO_TEST_CASE(a_control_character_is_found_anywhere_in_a_long_value) {
+  for (std::size_t at = 0; at <= 65; ++at)
+    for (const char c : {'\0', '\x1f', '\x7f', '\t', '\x80'}) {
+      RequestHead head;
+      const std::string field = "X: " + std::string(65, 'a').insert(at, 1, c) + "\r\n";
+      BOOST_TEST(status_of(with_fields(field), &head) == (c == '\t' || c == '\x80' ? 0 : 400));
+    }
+}
+
 BOOST_AUTO_TEST_CASE(a_head_is_taken_or_refused_with_the_right_status) {
   for (const Row& row : kRows) {
     RequestHead head;
