@@ -37,7 +37,8 @@ function(writ_test name)
   target_precompile_headers(${name} REUSE_FROM test_main)
   target_compile_definitions(${name} PRIVATE BOOST_TEST_DYN_LINK WRIT_SOURCE_DIR="${PROJECT_SOURCE_DIR}")
   target_include_directories(${name} PRIVATE ${PROJECT_SOURCE_DIR})
-  target_link_libraries(${name} PRIVATE ${ARG_LIBRARIES} Boost::unit_test_framework)
+  # With libpqxx 7, the precompiled header refers to the library.
+  target_link_libraries(${name} PRIVATE ${ARG_LIBRARIES} Boost::unit_test_framework ${PQXX_LINK_LIBRARIES})
   writ_add_test(${name} COMMAND ${ARG_RUN_BY} $<TARGET_FILE:${name}> --log_level=test_suite --catch_system_errors=no
     ENVIRONMENT ${ARG_ENVIRONMENT} LABELS ${ARG_LABELS})
 endfunction()

@@ -282,8 +282,8 @@ struct Api::Connection {
   }
 
   static void show_warnings(const httplib::Response& response) {
-    for (std::size_t i = 0; i < response.get_header_value_count("Warning"); ++i) {
-      std::string text = response.get_header_value("Warning", i);
+    for (auto [header, end] = response.headers.equal_range("Warning"); header != end; ++header) {
+      std::string text = header->second;
       if (text.starts_with("299 - ")) text.erase(0, 6);
       thread_local std::string last;  // a command makes several calls
       if (std::exchange(last, text) == text) continue;

@@ -1,4 +1,5 @@
 #include <CLI/CLI.hpp>
+#include <array>
 #include <iostream>
 
 #include "schema/text/quote.h"
@@ -162,11 +163,12 @@ void add_approvals(CommandSet& commands) {
   add_scope_options(list, *options, "all scopes");
   list.add_flag("--all", options->all, "Also closed and expired ones");
   add_number(list)->excludes("--all")->excludes("--domain");
-  for (CLI::App* review :
-       {&add_client_command(commands, "approve", "Approve a proposal; the last approval applies it",
-                            options, send_review<gv::ApproveProposalRequest>),
-        &add_client_command(commands, "reject", "Reject a proposal, or withdraw your own", options,
-                            send_review<gv::RejectProposalRequest>)}) {
+  const std::array reviews{
+      &add_client_command(commands, "approve", "Approve a proposal; the last approval applies it",
+                          options, send_review<gv::ApproveProposalRequest>),
+      &add_client_command(commands, "reject", "Reject a proposal, or withdraw your own", options,
+                          send_review<gv::RejectProposalRequest>)};
+  for (CLI::App* review : reviews) {
     add_number(*review)->required();
     add_reason_option(*review, *options);
   }
