@@ -111,7 +111,8 @@ BOOST_AUTO_TEST_CASE(the_recorded_steps_hold_in_binary) {
   ApiClient client(writ.port());
   for (const Step& step : steps_of_files()) {
     BOOST_TEST_CONTEXT(step.name) {
-      const auto& method = settings_method(step.path.substr(kService.size()));
+      const std::string name = step.path.substr(kService.size());
+      const auto& method = settings_method(name);
       const HttpAnswer answer = client.send("POST", step.path, "application/proto",
                                             to_binary(*method.input_type(), step.request));
       BOOST_TEST(answer.status == 200);

@@ -1,6 +1,7 @@
 #include "tests/tools/client/middle_man.h"
 
 #include <httplib.h>
+#include <boost/algorithm/string/predicate.hpp>
 
 #include <thread>
 
@@ -8,7 +9,7 @@ namespace writ::test {
 
 std::string MiddleMan::Request::header(const std::string& name) const {
   for (const auto& [key, value] : headers)
-    if (!httplib::detail::ci()(key, name) && !httplib::detail::ci()(name, key)) return value;
+    if (boost::iequals(key, name)) return value;
   return "";
 }
 
