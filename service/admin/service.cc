@@ -3,11 +3,14 @@
 #include <algorithm>
 #include <atomic>
 #include <chrono>
+#include <condition_variable>
 #include <functional>
 #include <iterator>
 #include <limits>
 #include <memory>
+#include <mutex>
 #include <optional>
+#include <thread>
 
 #include "events/database/connection.h"
 #include "events/errors.h"
@@ -27,6 +30,7 @@ namespace {
 using Clock = std::chrono::steady_clock;
 
 constexpr std::chrono::milliseconds kProgressPause{200};
+constexpr std::chrono::seconds kProgressHeartbeat{3};
 constexpr std::chrono::seconds kSigningPatience{10};
 constexpr int kMostAtOnce = 2;
 constexpr std::size_t kErasureBytes = 2048;  // what one takes in memory
@@ -56,11 +60,13 @@ class Slot {
   std::atomic<int>& taken_;
 };
 
-/// Sends progress, not too often, and notices when the caller has gone.
+/// Sends progress, not too often, and notices when the caller has gone. During a long step it
+/// repeats the last progress, or the client would take the silence for a lost connection.
 template <class Response>
 class Teller {
  public:
-  explicit Teller(MessageStream<Response>& out) : out_(out) {}
+  explicit Teller(MessageStream<Response>& out)
+      : out_(out), heartbeat_([this](const std::stop_token& stop) { send_heartbeats(stop); }) {}
 
   void tell(const std::string& part, std::int64_t done, std::int64_t total) {
     if (Clock::now() < next_) return;
@@ -73,12 +79,36 @@ class Teller {
   }
 
   void send(const Response& response) {
+    const std::scoped_lock lock(mutex_);
+    if (failure_) std::rethrow_exception(failure_);
+    if (response.has_progress()) progress_ = response.progress();
+    finished_ = response.has_result();
     if (!out_.send(response)) throw CallerGone();
   }
 
  private:
-  MessageStream<Response>& out_;
+  void send_heartbeats(const std::stop_token& stop) {
+    std::condition_variable_any timer;
+    std::unique_lock lock(mutex_);
+    try {
+      while (!timer.wait_for(lock, stop, kProgressHeartbeat,
+                             [&] { return finished_ || stop.stop_requested(); })) {
+        Response response;
+        *response.mutable_progress() = progress_;
+        if (!out_.send(response)) throw CallerGone();
+      }
+    } catch (...) {
+      failure_ = std::current_exception();
+    }
+  }
+
   Clock::time_point next_{};
+  std::mutex mutex_;  // guards the next four
+  MessageStream<Response>& out_;
+  admin::v1::Progress progress_;
+  bool finished_ = false;
+  std::exception_ptr failure_;
+  std::jthread heartbeat_;
 };
 
 /// Runs one long task. An administrator gets the full text of an error.

@@ -1,4 +1,4 @@
-"""--stale-reads, and a full WAL disk."""
+"""--stale-reads, a slow database, and a full WAL disk."""
 
 import os
 import re
@@ -9,6 +9,24 @@ import sys
 from cluster import OWNER, PROGRAM, SETTINGS, Case, Node, Server, later, main, sql, until, writ
 
 APPLY = "/writ.apply.v1.ApplyService/ApplyRun"
+
+
+class SlowDatabase(Case):
+    def test_maintenance_streams_send_heartbeats_while_a_step_is_blocked(self):
+        node = Node(self)
+        server = Server(self, node.url)
+        server.write("a")
+        for command in (["rebuild", "settings"], ["verify"], ["export"]):
+            holder = later(node.sql, "LOCK writ.events; SELECT pg_sleep(60)")
+            sleeping = "FROM pg_stat_activity WHERE wait_event = 'PgSleep'"
+            until(lambda query=f"SELECT pid {sleeping}": node.sql(query))
+            with subprocess.Popen([PROGRAM, *command, "--url", f"http://{server.address}"], text=True,
+                                  stdout=subprocess.DEVNULL, stderr=subprocess.PIPE) as client:
+                first = client.stderr.readline()
+                node.sql(f"SELECT pg_cancel_backend(pid) {sleeping}")
+                holder.exception()
+                self.assertIn("0 of 0", first)
+                self.assertEqual(client.wait(), 0, client.stderr.read())
 
 
 class StaleReads(Case):
