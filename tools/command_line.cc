@@ -145,11 +145,10 @@ CommandLine parse_command_line(int argc, const char* const* argv) {
       ->required()
       ->check(must_be_one_of({"bash", "zsh"}));
   refuse_empty_values(app);
-  confine_environment(app);
   if (const std::string why = empty_assignment(app, argc, argv); !why.empty())
     return refuse_words(why, app, argc, argv);
   try {
-    app.parse(argc, argv);
+    parse_with_environment(app, argc, argv);
   } catch (const CLI::CallForHelp&) {
     return Answer{kSuccess, app.help()};
   } catch (const CLI::CallForVersion& e) {

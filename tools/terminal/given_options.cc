@@ -2,7 +2,7 @@
 
 #include <CLI/CLI.hpp>
 #include <algorithm>
-#include <stdexcept>
+#include <cstdlib>
 #include <string_view>
 
 namespace writ {
@@ -26,8 +26,17 @@ void ignore_environment(CLI::App& command) {
   for (CLI::App* child : command.get_subcommands({})) ignore_environment(*child);
 }
 
-}  // namespace
+void read_skipped_variables(CLI::App& command) {
+  for (CLI::Option* option : command.get_options()) {
+    const char* const value = std::getenv(option->get_envname().c_str());
+    if (option->count() == 0 && value != nullptr && *value != '\0')
+      option->add_result(std::string(value));
+  }
+  for (CLI::App* child : command.get_subcommands()) read_skipped_variables(*child);
+}
 
+/// CLI11 2.1 reads the environment for every command, so a sibling that shares a variable would
+/// overwrite the value from the command line.
 void confine_environment(CLI::App& program) {
   for (CLI::App* command : program.get_subcommands({})) {
     command->preparse_callback([&program, command](std::size_t) {
@@ -38,17 +47,28 @@ void confine_environment(CLI::App& program) {
   }
 }
 
+}  // namespace
+
+void parse_with_environment(CLI::App& program, int argc, const char* const* argv) {
+  confine_environment(program);
+  // CLI11 2.4 skips a variable that is invalid, or a list. Only the callback of a top-level option
+  // runs after that and before the commands' options are checked.
+  CLI::Option* const hook = program.add_option_function<std::string>(
+      "--read-environment", [&](const std::string&) { read_skipped_variables(program); });
+  hook->group("")->default_str("yes")->force_callback();
+  program.parse(argc, argv);
+  program.remove_option(hook);
+}
+
 void refuse_empty_values(CLI::App& program) {
   for (CLI::Option* option : program.get_options([](const CLI::Option*) { return true; })) {
     if (is_flag(*option))
       option->check(CLI::Validator(
           [](const std::string& text) {
-            try {
-              static_cast<void>(CLI::detail::to_flag_value(text));
-              return std::string();
-            } catch (const std::invalid_argument&) {
-              return "\"" + text + "\" is neither true nor false";
-            }
+            bool value = false;
+            return CLI::detail::lexical_cast(text, value)
+                       ? std::string()
+                       : "\"" + text + "\" is neither true nor false";
           },
           "", ""));
     else

@@ -11,9 +11,9 @@ namespace writ {
 /// as missing.
 void refuse_empty_values(CLI::App& program);
 
-/// Makes only the chosen command read the environment. CLI11 reads it for all, so a sibling that
-/// shares a variable would overwrite the value from the command line.
-void confine_environment(CLI::App& program);
+/// Parses the arguments, and the environment variables of the chosen command. Throws what CLI11
+/// throws, also for an invalid variable.
+void parse_with_environment(CLI::App& program, int argc, const char* const* argv);
 
 /// Why an argument `--name=` is refused: the parser would use the next argument as its value. ""
 /// when there is none.

@@ -1,5 +1,7 @@
 #include "tests/service/http/test_certificate.h"
 
+#include <openssl/opensslv.h>
+
 #include <cstdlib>
 #include <filesystem>
 #include <stdexcept>
@@ -36,10 +38,13 @@ void TestCertificate::renew(int days, const std::string& names) {
   const std::string between = directory_ + "/between";
   const std::string chain = files_.chain + ".new";
   const std::string key = files_.key + ".new";
+  // From 3.4, OpenSSL refuses an end before the start.
+  const std::string validity = days < 0 && OPENSSL_VERSION_PREREQ(3, 4)
+                                   ? "-not_before 20200101000000Z -not_after 20200102000000Z"
+                                   : "-days " + std::to_string(days);
   run("openssl req -subj /CN=localhost -addext subjectAltName=" + names + kNewKey + key +
       " | openssl x509 -req -copy_extensions copy -CA " + between + ".crt -CAkey " + between +
-      ".key -days " + std::to_string(days) + " -out " + chain + " && cat " + between + ".crt >> " +
-      chain);
+      ".key " + validity + " -out " + chain + " && cat " + between + ".crt >> " + chain);
   std::filesystem::rename(chain, files_.chain);
   std::filesystem::rename(key, files_.key);
 }
