@@ -4,6 +4,7 @@
 #include "events/database/array_literal.h"
 #include "events/database/first_bytes.h"
 #include "projections/replay/fold_of_streams.h"
+#include "projections/replay/key_range.h"
 
 namespace writ {
 namespace {
@@ -12,8 +13,9 @@ constexpr char kMostKeys[] = "500";
 constexpr char kMaxIndexedBytes[] = "4194304";
 
 std::string compare_sql(const KindIndex& index) {
-  return "WITH live AS MATERIALIZED (SELECT * FROM writ." + index.name +
-         " WHERE key > $1 AND ($2::boolean OR key <= $3) AND index = ANY ($4::text[]))"
+  return "WITH live AS MATERIALIZED (SELECT * FROM writ." + index.name + " WHERE key > $1 AND " +
+         key_up_to(index.name, "$3", "$2") +
+         " AND index = ANY ($4::text[]))"
          " SELECT key, index, what FROM ("
          "SELECT *, 'a row is missing' AS what FROM (TABLE pg_temp." +
          index.name +

@@ -8,6 +8,7 @@
 #include "events/log/read/history.h"
 #include "projections/changes/changed_paths.h"
 #include "projections/replay/index_rows.h"
+#include "projections/replay/key_range.h"
 
 namespace writ {
 namespace {
@@ -155,8 +156,9 @@ class Rebuild {
 
 /// Rows of an index that no definition has, or of a stream that is gone or has no entries.
 std::string remove_sql(const StreamKind& kind) {
-  return "DELETE FROM " + kind.index->name +
-         " i WHERE key > $1 AND ($2::boolean OR key <= $3) AND (index <> ALL ($4::text[])"
+  return "DELETE FROM " + kind.index->name + " i WHERE key > $1 AND " +
+         key_up_to(kind.index->name, "$3", "$2") +
+         " AND (index <> ALL ($4::text[])"
          " OR (index = ANY ($5::text[]) AND key <> ALL ($6::text[])) OR NOT EXISTS (SELECT FROM " +
          kind.project->name + " p WHERE p.key = i.key))";
 }

@@ -4,6 +4,8 @@
 #include <rapidjson/stringbuffer.h>
 #include <rapidjson/writer.h>
 
+#include "projections/replay/key_range.h"
+
 namespace writ {
 namespace {
 
@@ -19,8 +21,9 @@ std::string text_of(const rapidjson::Value& value) {
 /// $1 after, $2 up to (both keys), $3 whether there is no such end.
 std::string compare_sql(const StreamKind& kind) {
   const std::string& table = kind.project->name;
-  return "WITH live AS MATERIALIZED (SELECT * FROM writ." + table +
-         " WHERE key > $1 AND ($3::boolean OR key <= $2)), different AS (SELECT key,"
+  return "WITH live AS MATERIALIZED (SELECT * FROM writ." + table + " WHERE key > $1 AND " +
+         key_up_to(table, "$2", "$3") +
+         "), different AS (SELECT key,"
          " to_jsonb(live)::text AS live, to_jsonb(fresh)::text AS fresh"
          " FROM live FULL JOIN pg_temp." +
          table +

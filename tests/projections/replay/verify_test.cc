@@ -87,6 +87,25 @@ BOOST_AUTO_TEST_CASE(large_rows_are_compared_a_few_at_a_time) {
   BOOST_TEST(rows == kLarge + 2);
 }
 
+BOOST_AUTO_TEST_CASE(a_chunk_reads_only_its_own_rows) {
+  std::vector<NewEvent> many;
+  for (int i = 0; i < 200; ++i) many.push_back(created("v1::e" + std::to_string(i) + ":", "{}"));
+  write(std::move(many));
+  Connection connection(database.app());
+  const auto rows_read = [&] {
+    connection.exec("SELECT pg_stat_force_next_flush()");
+    return connection
+        .exec(
+            "SELECT seq_tup_read + idx_tup_fetch FROM pg_stat_user_tables"
+            " WHERE relid = 'writ.settings'::regclass")[0][0]
+        .as<int>();
+  };
+  const int before = rows_read();
+  BOOST_TEST(RowCheck(connection, settings_streams()).check("", 10).rows == 10);
+  const int read = rows_read() - before;
+  BOOST_TEST((read >= 10 && read < 100), read << " rows were read");
+}
+
 BOOST_AUTO_TEST_CASE(an_empty_log_is_right) {
   const TestDatabase empty;
   const VerifyResult result = verify(empty.app(), kinds_of_log(), std::nullopt, [](auto...) {});
