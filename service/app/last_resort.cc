@@ -2,7 +2,6 @@
 
 #include <cstdlib>
 
-
 namespace writ {
 
 void LastResort::arm(std::chrono::milliseconds time) {

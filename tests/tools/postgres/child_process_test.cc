@@ -88,7 +88,7 @@ BOOST_AUTO_TEST_CASE(gives_the_child_a_session_of_its_own_and_nothing_else_of_ou
   const ChildResult result = shell(
       "echo pid $$ sid $(cut -d' ' -f6 /proc/$$/stat); env | sort; "
       "pwd;"
-      "grep SigBlk /proc/self/status; ls /proc/$$/fd | tr '\\n' ' '; cat");
+      "grep SigBlk /proc/self/status; ls -m /proc/$$/fd; cat");
   close(leaked);
   unsetenv("PGDATA");
   sigprocmask(SIG_SETMASK, &before, nullptr);
@@ -99,7 +99,7 @@ BOOST_AUTO_TEST_CASE(gives_the_child_a_session_of_its_own_and_nothing_else_of_ou
   BOOST_TEST(result.output.find("LC_ALL=C\n") != std::string::npos);
   BOOST_TEST(result.output.find("PGDATA") == std::string::npos);
   BOOST_TEST(result.output.find("SigBlk:\t0000000000000000\n") != std::string::npos);
-  BOOST_TEST(result.output.ends_with("0 1 2 "));
+  BOOST_TEST(result.output.ends_with("\n0, 1, 2\n"));
 }
 
 BOOST_AUTO_TEST_SUITE_END()
