@@ -41,6 +41,7 @@ MASKS = [
 # Blocks of commands that this test does not run, by document and first word: the test that does, or why none can.
 NOT_RUN = {
     ("README.md", "./tools/run"): "installs packages and builds",
+    ("docs/guides/cpp.md", "cmake"): "installs in the home directory; the sdk test takes these steps in a temporary one",
     ("docs/guides/flyte.md", "kubectl"): "tests/flyte/chart_test.py",
     ("docs/guides/flyte.md", "writ"): "tests/flyte/chart_test.py",
     ("docs/guides/kubectl.md", "cd"): "needs Go; controller_test.py builds and runs it",
