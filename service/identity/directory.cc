@@ -84,11 +84,11 @@ std::vector<AccessDirectory::Entry> AccessDirectory::find_groups(
     const std::vector<std::string>& names) {
   std::vector<Entry> groups;
   groups.reserve(names.size());
-  std::string id = kGroupPrincipal;
-  const std::size_t prefix = id.size();
+  std::string id;
   const std::scoped_lock lock(mutex_);
   for (const std::string& name : names)
-    if (const auto found = by_id_.find(id.erase(prefix).append(name)); found != by_id_.end())
+    if (const auto found = by_id_.find(id.assign(kGroupPrincipal).append(name));
+        found != by_id_.end())
       groups.push_back(found->second);
   return groups;
 }

@@ -25,16 +25,6 @@ struct VerifiedJwt : OidcIdentity {
   std::string token;
 };
 
-/// In constant time. OpenSSL compares 16 bytes at once, but any other length byte by byte.
-bool is_same_jwt(std::string_view one, std::string_view other) {
-  constexpr std::size_t kBlock = 16;
-  if (one.size() != other.size()) return false;
-  int different = 0;
-  for (std::size_t at = 0; at < one.size(); at += kBlock)
-    different |= CRYPTO_memcmp(&one[at], &other[at], std::min(kBlock, one.size() - at));
-  return different == 0;
-}
-
 }  // namespace
 
 /// Verified tokens are cached with the keys, so that withdrawing a key drops its tokens.
@@ -49,7 +39,8 @@ struct OidcProvider::Fetched {
       const std::scoped_lock lock(mutex);
       if (const auto* const entry = verified.find(hash)) found = *entry;
     }
-    const bool same = found && is_same_jwt(found->token, token);
+    const bool same = found && found->token.size() == token.size() &&
+                      CRYPTO_memcmp(found->token.data(), token.data(), token.size()) == 0;
     return same ? found : nullptr;
   }
 
