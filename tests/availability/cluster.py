@@ -54,6 +54,14 @@ def sql(url, text):
     return subprocess.run(command, env=ENVIRONMENT, stdout=subprocess.PIPE, text=True, check=True).stdout.strip()
 
 
+def process_status(pid, field):
+    """The first word of a field of /proc/PID/status; None if the process has exited."""
+    try:
+        return re.search(rf"(?m)^{field}:\s*(\S+)", Path(f"/proc/{pid}/status").read_text(errors="replace"))[1]
+    except OSError:
+        return None
+
+
 def url_of(*nodes):
     return f"host={','.join(str(node.directory) for node in nodes)} user=admin dbname=postgres"
 
@@ -97,8 +105,12 @@ class Node:
         until(lambda: self.sql("SELECT sync_state FROM pg_stat_replication") == "sync")
 
     def freeze(self):
+        """Stops the postmaster first, so that it forks no backend after its children are listed."""
         postmaster = (self.data / "postmaster.pid").read_text().split()[0]
-        self.frozen = [postmaster, *self.sql("SELECT pid FROM pg_stat_activity WHERE pid <> pg_backend_pid()").split()]
+        self.frozen = [postmaster]
+        self.signal(signal.SIGSTOP)
+        until(lambda: process_status(postmaster, "State") == "T")
+        self.frozen += [pid for pid in os.listdir("/proc") if pid.isdigit() and process_status(pid, "PPid") == postmaster]
         self.signal(signal.SIGSTOP)
 
     def thaw(self):

@@ -79,8 +79,24 @@ func (n *node) signal(signal syscall.Signal) {
 	}
 }
 
+// hasStatus reports whether a line of /proc/PID/status begins with prefix.
+func hasStatus(pid, prefix string) bool {
+	status, _ := os.ReadFile("/proc/" + pid + "/status")
+	return strings.Contains(string(status), "\n"+prefix)
+}
+
+// freeze stops the postmaster first, so that it forks no backend after its children are listed.
 func (n *node) freeze() {
-	n.frozen = strings.Fields(n.postmaster() + " " + n.database().query(n.t, "SELECT pid FROM pg_stat_activity WHERE pid <> pg_backend_pid()"))
+	postmaster := n.postmaster()
+	n.frozen = []string{postmaster}
+	n.signal(syscall.SIGSTOP)
+	waitFor(n.t, "the postmaster stops", func() bool { return hasStatus(postmaster, "State:\tT") })
+	processes, _ := filepath.Glob("/proc/[0-9]*")
+	for _, path := range processes {
+		if pid := filepath.Base(path); hasStatus(pid, "PPid:\t"+postmaster+"\n") {
+			n.frozen = append(n.frozen, pid)
+		}
+	}
 	n.signal(syscall.SIGSTOP)
 }
 
