@@ -5,6 +5,7 @@ import re
 import shutil
 import subprocess
 import sys
+import time
 
 from cluster import OWNER, PROGRAM, SETTINGS, Case, Node, Server, later, main, sql, until, writ
 
@@ -33,8 +34,21 @@ class StaleReads(Case):
     def serve(self, *arguments):
         server = Server(self, self.node.url, *arguments)
         server.cli("set", "run.default_queue=cached")
-        self.assertIsNone(server.get().headers["Warning"])
+        self.assertIn("cached", self.fresh(server).text)
         return server
+
+    def fresh(self, server, domain=""):
+        """Waits for a read without a warning: a database that takes over a second counts as unavailable."""
+        def read():
+            response = server.get(domain)
+            return response if response.status == 200 and "Warning" not in response.headers else None
+
+        return until(read)
+
+    def age(self, response):
+        """Of a response that must be stale."""
+        self.assertEqual((response.status, "Writ-Stale-Seconds" in response.headers), (200, True), response.text)
+        return int(response.headers["Writ-Stale-Seconds"])
 
     def setUp(self):
         self.node = Node(self)
@@ -43,32 +57,44 @@ class StaleReads(Case):
         strict, brief, server = self.serve(), self.serve("--stale-reads", "3s"), self.serve("--stale-reads", "1h")
         self.node.stop()
         self.assertEqual((strict.get().status, strict.request("/readyz").status), (503, 503))
+        self.age(server.get())
         until(lambda: brief.get().status == 503)
         self.assertEqual(brief.request("/readyz").status, 503)
-        until(lambda: int(server.get().headers["Writ-Stale-Seconds"]) > 3)
+        until(lambda: self.age(server.get()) > 3)
         for response in (server.get(), server.request(APPLY, {"key": {}})):
+            self.assertGreater(self.age(response), 3)
             self.assertIn("cached", response.text)
             self.assertRegex(response.headers["Warning"], r"current \d+ s ago")
         self.assertIn("s ago", server.cli("get", "-o", "json").stderr)
         ready = server.request("/readyz")
-        self.assertEqual(ready.status, 200)
+        self.assertEqual(ready.status, 200, ready.text)
         self.assertIn("the database is unavailable", ready.text)
         self.assertEqual(server.get("never-read").status, 503)
         self.assertEqual(server.request(SETTINGS + "GetSettingsForEdit", {"key": {}}).status, 503)
         self.assertEqual(server.write("refused", 1).status, 503)
         self.node.start()
         self.assertEqual(strict.write("fresh", 1).status, 200)
-        until(lambda: server.get().headers["Warning"] is None)
-        self.assertIn("fresh", server.get().text)
+        self.assertIn("fresh", self.fresh(server).text)
 
     def test_exceptions_expire_during_an_outage(self):
         server = self.serve("--stale-reads", "1h")
         server.cli("set", "task_resource.max.gpu=8")
         server.cli("lock", "task_resource.max.gpu", "-m", "budget")
-        server.cli("exception", "grant", "-d", "lab", "task_resource.max.gpu=32", "--for", "8s", "-m", "deadline")
-        self.assertIn('"32"', server.get("lab").text)
-        self.node.stop()
-        until(lambda: '"8"' in server.get("lab").text)
+        # A slow machine may use up the exception before the outage begins, and then gets a longer one.
+        for seconds in (4, 16, 64):
+            valid_until = time.time() + seconds - 1
+            server.cli("exception", "grant", "-d", "lab", "task_resource.max.gpu=32", "--for", f"{seconds}s", "-m", "deadline")
+            before = self.fresh(server, "lab")
+            self.node.stop()
+            during = server.get("lab")
+            if time.time() < valid_until:
+                break
+            self.node.start()
+            self.fresh(server)
+        self.assertIn('"32"', before.text)
+        self.age(during)
+        self.assertIn('"32"', during.text)
+        until(lambda: '"8"' in server.get("lab").text, seconds + 60)
         self.assertIn("s ago", server.cli("get", "-d", "lab").stderr)
         server.cli("set", "task_resource.max.gpu=8", status=7)
 
@@ -77,8 +103,8 @@ class StaleReads(Case):
         self.node.freeze()
         for _ in range(3):
             response = server.get()
+            self.age(response)
             self.assertIn("cached", response.text)
-            self.assertIn("Writ-Stale-Seconds", response.headers)
         self.assertEqual(server.request("/readyz").status, 200)
 
 
@@ -91,7 +117,10 @@ class Options(Case):
 class FullDisk(Case):
     def setUp(self):
         if "WRIT_OWN_MOUNTS" not in os.environ:
-            self.skipTest("a small file system needs root and a mount namespace")
+            reason = "a small file system needs root and a mount namespace"
+            if os.environ.get("CI") == "true":
+                self.fail(f"with CI=true this test has to run, but {reason}")
+            self.skipTest(reason)
         self.disk = self.directory()
         subprocess.run(["mount", "-t", "tmpfs", "-o", "size=64m", "tmpfs", self.disk], check=True)
         self.addCleanup(subprocess.run, ["umount", "--lazy", self.disk], check=True)
