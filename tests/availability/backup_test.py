@@ -2,7 +2,7 @@
 
 import shutil
 
-from cluster import Case, Node, Server, main, sql, until, writ
+from cluster import Case, Node, Server, later, main, sql, until, writ
 
 
 def token(data, name):
@@ -71,6 +71,19 @@ class External(Case):
         self.assertIn("needed tokens", self.refusal(self.url))
         self.assertEqual(sql(self.owner, "SELECT type, neighbour.* FROM writ.events, neighbour"), "settings.created|kept")
         self.assertEqual(sql(self.url, "SELECT has_table_privilege('writ.events', 'UPDATE, DELETE')"), "f")
+
+    def test_a_restore_waits_for_the_sessions_of_a_stopped_server(self):
+        self.server.stop()
+        # This session shares the writers' lock until the restore has tried to take it.
+        session = later(sql, f"{self.node.url} dbname=settings", """DO $$ BEGIN
+            PERFORM pg_advisory_lock_shared(hashtext('writ.writers'), 0);
+            WHILE NOT EXISTS (SELECT FROM pg_stat_activity WHERE usename = 'keeper' AND query LIKE '%pg_try_advisory_lock(%'
+                              AND state = 'idle') LOOP
+              PERFORM pg_sleep(0.01), pg_stat_clear_snapshot();
+            END LOOP; END $$""")
+        until(lambda: self.node.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"))
+        self.restore(self.backup, "--no-trial")
+        session.result(timeout=60)
 
     def test_a_damaged_backup_changes_nothing(self):
         self.server.write("newer", 1)

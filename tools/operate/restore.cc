@@ -1,11 +1,13 @@
 #include "tools/operate/restore.h"
 
 #include <CLI/CLI.hpp>
+#include <chrono>
 #include <fstream>
 #include <iostream>
 #include <memory>
 #include <optional>
 #include <set>
+#include <thread>
 
 #include "events/database/migrator.h"
 #include "events/database/storable_text.h"
@@ -24,6 +26,9 @@
 
 namespace writ {
 namespace {
+
+constexpr std::chrono::seconds kWriterLockTimeout{5};
+constexpr std::chrono::milliseconds kWriterLockRetry{100};
 
 constexpr char kRestoreNotes[] =
     R"(Loads a backup in one transaction, verifies it, and records the loss of later changes as the event
@@ -204,6 +209,16 @@ Position record_restore(const RestoreOptions& options, const std::string& servin
   return head.size;
 }
 
+/// The sessions of a stopped server share the lock until their backends have exited.
+void lock_out_servers(LoneWriter& exclusive) {
+  const auto deadline = std::chrono::steady_clock::now() + kWriterLockTimeout;
+  while (exclusive.hold() == 0) {
+    if (std::chrono::steady_clock::now() >= deadline)
+      throw DirectoryInUse("a server is using this database");
+    std::this_thread::sleep_for(kWriterLockRetry);
+  }
+}
+
 int run_restore(const RestoreOptions& options) {
   check_restore_options(options);
   const auto dump = std::filesystem::absolute(options.directory / kBackupDump);
@@ -218,7 +233,7 @@ int run_restore(const RestoreOptions& options) {
     const std::string owner = with_session_settings(database.admin_connection());
     const std::string serving = with_session_settings(database.app_connection());
     LoneWriter exclusive(owner);
-    if (exclusive.hold() == 0) throw DirectoryInUse("a server is using this database");
+    lock_out_servers(exclusive);
     const ReplacedLog replaced = read_replaced_log(owner);
     if (!replaced.description.empty()) {
       if (!replaced.log_id.empty() && replaced.log_id != log_id)
