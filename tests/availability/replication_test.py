@@ -1,8 +1,18 @@
 """Commits that a standby lacks, and promotions."""
 
-from cluster import AUDIT, Case, Node, Server, later, main, until, url_of
+import contextlib
+import http.client
+import http.server
+import json
+import signal
+import struct
+import threading
+import time
+
+from cluster import AUDIT, TYPES, Case, Node, Server, later, main, until, url_of
 
 WAITING = "FROM pg_stat_activity WHERE wait_event = 'SyncRep'"
+NOTES = "/apis/personal.example/v1/namespaces/default/notes"
 
 
 class Replication(Case):
@@ -86,6 +96,92 @@ class Replication(Case):
             shown = server.cli("get")
             self.assertIn("first", shown.stdout)
             self.assertEqual(shown.stderr.count("lost acknowledged changes"), 1)
+
+
+def watch_changes(server, after):
+    """The changes of one WatchChanges call."""
+    request = json.dumps({"afterPosition": after}).encode()
+    with contextlib.closing(http.client.HTTPConnection(server.address, timeout=120)) as connection:
+        connection.request("POST", AUDIT + "WatchChanges", struct.pack(">BI", 0, len(request)) + request,
+                           {"Content-Type": "application/connect+json"})
+        response = connection.getresponse()
+        while response.status == 200 and (prefix := response.read(5)):
+            if change := json.loads(response.read(struct.unpack(">BI", prefix)[1])).get("change"):
+                yield change
+
+
+class Consumers(Case):
+    def watch(self, server, after):
+        """Returns a growing list of the names of changed resources. Resumes as a client does, until the server stops."""
+        names = []
+
+        def follow(position):
+            with contextlib.suppress(OSError, http.client.HTTPException):
+                while True:
+                    for change in watch_changes(server, position):
+                        position = change["position"]
+                        names.append(change["resource"].rpartition("/")[2])
+                    time.sleep(0.1)
+
+        later(follow, after)
+        return names
+
+    def webhook(self):
+        """Returns a webhooks file, and a growing list of the names of the resources in its deliveries."""
+        names = []
+
+        class Receiver(http.server.BaseHTTPRequestHandler):
+            def do_POST(self):
+                message = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+                names.append(message["data"]["resource"].rpartition("/")[2])
+                self.send_response_only(204)
+                self.end_headers()
+
+        receiver = self.enterContext(http.server.ThreadingHTTPServer(("127.0.0.1", 0), Receiver))
+        threading.Thread(target=receiver.serve_forever).start()
+        self.addCleanup(receiver.shutdown)
+        file = self.directory() / "webhooks.yaml"
+        url = f"http://127.0.0.1:{receiver.server_port}"
+        file.write_text(json.dumps({"public_url": url, "webhooks": [
+            {"name": "test", "url": url, "secret": "whsec_" + "A" * 32, "filter": {"types": ["resource.*"]}}]}))
+        return file, names
+
+    def test_a_commit_that_is_lost_reaches_no_list_watch_or_webhook(self):
+        def create(server, name):
+            return server.request(NOTES, {"metadata": {"name": name}}, {"Idempotency-Key": name}).status
+
+        def head():
+            return int(primary.sql("SELECT position FROM writ.log_head"))
+
+        def interrupt():
+            return primary.sql(f"SELECT count(pg_cancel_backend(pid)) {WAITING}")
+
+        primary = Node(self)
+        standby = Node(self, primary)
+        primary.require_standby()
+        arguments = [url_of(primary, standby), *self.key(), "--definitions", TYPES]
+        file, delivered = self.webhook()
+        writer, reader = Server(self, *arguments), Server(self, *arguments, "--webhooks", file)
+        watched = self.watch(reader, head())
+        self.assertEqual(create(writer, "first"), 201)
+        until(lambda: watched and delivered)
+        replicated = head()
+        standby.stop()
+        later(create, writer, "lost")
+        until(lambda: interrupt() and head() > replicated)
+        writer.stop(signal.SIGKILL)  # or it would write it again
+        lists = [later(reader.request, NOTES + query) for query in ("", "?limit=1", "?index=topic&value=a")]
+        until(lambda: interrupt() and all(call.done() for call in lists))
+        self.assertEqual([call.result().status for call in lists], [503] * len(lists))
+        until(lambda: interrupt() and "no synchronous standby" in reader.request("/readyz").text)
+        primary.stop()
+        standby.start()
+        standby.promote()
+        until(lambda: create(reader, "last") == 201)
+        until(lambda: "last" in watched and "last" in delivered)
+        self.assertEqual(watched, ["first", "last"])
+        self.assertEqual(set(delivered), {"first", "last"})  # at least once
+        self.assertEqual([one["metadata"]["name"] for one in json.loads(reader.request(NOTES).text)["items"]], ["first", "last"])
 
 
 if __name__ == "__main__":
