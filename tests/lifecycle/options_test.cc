@@ -121,11 +121,15 @@ BOOST_AUTO_TEST_CASE(of_reads_are_honoured_or_refused) {
 }
 
 BOOST_AUTO_TEST_CASE(decide_how_a_watch_begins) {
+  const auto watch_until = [&](const std::string& path, const char* text) {
+    return ApiClient(server->port()).get_until(path, text, tokens.as("alice")).body;
+  };
   for (std::string path : {jobs(), std::string(kNamespaces)}) {
-    BOOST_TEST(contains(get(path + "?watch=True&timeoutSeconds=1").body, "ADDED"), path);
-    path += "?watch=true&timeoutSeconds=1&resourceVersionMatch=NotOlderThan&sendInitialEvents=";
-    BOOST_TEST(get(path + "false").body == "");
-    const std::string events = get(path + "true&resourceVersion=" + head()).body;
+    BOOST_TEST(contains(watch_until(path + "?watch=True", "ADDED"), "ADDED"), path);
+    path += "?watch=true&resourceVersionMatch=NotOlderThan&sendInitialEvents=";
+    BOOST_TEST(get(path + "false&timeoutSeconds=1").body == "");
+    const std::string events =
+        watch_until(path + "true&resourceVersion=" + head(), "initial-events-end");
     BOOST_TEST((contains(events, "ADDED") && contains(events, "initial-events-end")), events);
   }
 }

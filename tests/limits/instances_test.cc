@@ -27,7 +27,6 @@ BOOST_FIXTURE_TEST_CASE(reads_nothing_of_another_on_any_route, ItemServer) {
       {all, ""},
       {all + "?at=3", ""},
       {all + "?index=kind&value=Item", ""},
-      {all + "?watch=true&timeoutSeconds=1", ""},
       {"/api/v1/namespaces", ""},
       {"/apis/control/" + uid + "/c", ""},
       {audit + "ListChanges", "{}"},
@@ -44,6 +43,12 @@ BOOST_FIXTURE_TEST_CASE(reads_nothing_of_another_on_any_route, ItemServer) {
     BOOST_TEST(reveals(owner), request.first << request.second);
     BOOST_TEST(!reveals(stranger), request.first << request.second);
   }
+  const auto watch_reveals = [&](const std::string& query, const HttpFields& caller) {
+    const HttpAnswer answer = ApiClient(server->port()).get_until(all + query, "secret", caller);
+    return answer.body.find("secret") != std::string::npos;
+  };
+  BOOST_TEST(watch_reveals("?watch=true", owner));
+  BOOST_TEST(!watch_reveals("?watch=true&timeoutSeconds=1", stranger));
   // Hashes are all that it needs to check its own proofs.
   for (const char* path : {"/log/tile/0/000.p/4", "/metrics"}) {
     const HttpAnswer answer = call("GET", path, "", stranger);

@@ -21,14 +21,29 @@ struct SmallBudget : ItemServer {
         {"--max-body-bytes", "262144", "--body-memory-bytes", std::to_string(kBudgetKib * 1024)});
   }
 
+  /// Reads a watch up to the end of its initial events. One that finds no memory has sent its
+  /// status already and is cut off, so it is opened again.
+  HttpAnswer watch(const std::string& path) const {
+    constexpr char kEnd[] = "initial-events-end";
+    for (int attempt = 1;; ++attempt) {
+      HttpAnswer answer = ApiClient(server->port()).get_until(path, kEnd);
+      if (answer.status != 200 || answer.body.find(kEnd) != std::string::npos) return answer;
+      require(attempt < 12, path + ": no initial events: " + answer.body.substr(0, 300));
+    }
+  }
+
   /// Alone, the request succeeds. Many at once succeed or get 429, and stay near the budget.
   void check(const std::string& method, const std::string& path, const std::string& body = "",
              const HttpFields& headers = {}) {
+    const auto send = [&] {
+      return path.find("watch=true") == std::string::npos ? call(method, path, body, headers)
+                                                          : watch(path);
+    };
     const long before = server->memory_kib("VmRSS");
     server->forget_peak();
     // Audit requests queue for four database connections anyway.
     in_parallel(path.starts_with("/writ.audit") ? 6 : kClients, [&](int) {
-      const HttpAnswer answer = call(method, path, body, headers);
+      const HttpAnswer answer = send();
       require(answer.status == 200 || (answer.status == 429 && answer.header("Retry-After") == "1"),
               path + ": " + answer.body.substr(0, 300));
     });
@@ -37,7 +52,7 @@ struct SmallBudget : ItemServer {
     // Each connection also has a thread and the text of its response.
     if (kUnsanitized)
       BOOST_TEST(grown < kBudgetKib + kClients * 512L, path << ": " << grown << " KiB");
-    BOOST_TEST(call(method, path, body, headers).status == 200, path);
+    BOOST_TEST(send().status == 200, path);
   }
 };
 
@@ -59,7 +74,7 @@ BOOST_AUTO_TEST_CASE(covers_defaults) {
 BOOST_AUTO_TEST_CASE(covers_stored_objects_that_a_request_parses) {
   BOOST_REQUIRE(create("a", R"({"a":[)" + numbered("[[[[0]]]]", 12'000) + "]}").status == 201);
   check("GET", kItems + "?labelSelector=a");
-  check("GET", kItems + "?labelSelector=a&watch=true&timeoutSeconds=1");
+  check("GET", kItems + "?labelSelector=a&watch=true&sendInitialEvents=true");
   check("GET", kItems + "/a", "", {{"Accept", "application/json;as=Table;v=v1;g=meta.k8s.io"}});
   check("PATCH", kItems + "/a?dryRun=All", R"({"spec":{"b":1}})");
   check("POST", "/writ.audit.v1.AuditService/ListChanges", "{}");

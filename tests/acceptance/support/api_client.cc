@@ -77,6 +77,22 @@ HttpAnswer ApiClient::get(const std::string& path, const HttpFields& headers) {
   return send("GET", path, "", "", headers);
 }
 
+HttpAnswer ApiClient::get_until(const std::string& path, std::string_view text,
+                                const HttpFields& headers) {
+  HttpAnswer answer;
+  httplib::Request request = impl_->request("GET", path, "", "", headers);
+  request.response_handler = [&](const httplib::Response& response) {
+    answer.status = response.status;
+    answer.headers.assign(response.headers.begin(), response.headers.end());
+    return true;
+  };
+  request.content_receiver = [&](const char* data, std::size_t size, std::uint64_t, std::uint64_t) {
+    return answer.body.append(data, size).find(text) == std::string::npos;
+  };
+  impl_->http.send(request);
+  return answer;
+}
+
 HttpAnswer ApiClient::send(const std::string& method, const std::string& path,
                            const std::string& type, const std::string& body,
                            const HttpFields& headers) {

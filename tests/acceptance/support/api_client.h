@@ -47,6 +47,10 @@ class ApiClient {
   void always(HttpFields headers);
 
   HttpAnswer get(const std::string& path, const HttpFields& headers = {});
+  /// Reads a streamed response until its body contains `text`, and then disconnects. Returns what
+  /// has arrived, also if the stream ends or breaks before that.
+  HttpAnswer get_until(const std::string& path, std::string_view text,
+                       const HttpFields& headers = {});
   /// `type` "" sends no Content-Type.
   HttpAnswer send(const std::string& method, const std::string& path, const std::string& type,
                   const std::string& body, const HttpFields& headers = {});
