@@ -1,5 +1,6 @@
 """Definitions through the API, served versions and new defaults: definitions_test.py WRIT"""
 
+import itertools
 import json
 
 from support import CRDS, CUPS, NAME, RULES, STRING, Client, ServerTest, crd, cup, main, rules
@@ -123,9 +124,26 @@ class Definitions(ServerTest):
         for name in ("one", "held"):
             self.assertIn("writ:defaults", self.writ("blame", "/spec/open", "-r", f"cups.v1.shop.example/a/{name}"))
         self.assertIn("anonymous", self.writ("blame", "/metadata/labels/a", "-r", "cups.v1.shop.example/a/one"))
-        with api.open("GET", CUPS, watch="true", resourceVersion=version, timeoutSeconds=1) as events:
-            self.assertEqual([json.loads(line)["object"]["spec"] for line in events], [read["spec"]] * 5)
+        api.ok("POST", CUPS, cup("last"))
+        with api.open("GET", CUPS, watch="true", resourceVersion=version) as events:
+            objects = (json.loads(line)["object"] for line in events)
+            before_last = itertools.takewhile(lambda one: one["metadata"]["name"] != "last", objects)
+            self.assertEqual([one["spec"] for one in before_last], [read["spec"]] * 5)
         self.writ("verify")
+
+    def test_times_are_read_in_either_case(self):
+        manifest = crd(since=STRING | {"format": "date-time"})
+        manifest["spec"]["versions"][0]["additionalPrinterColumns"] = [{"name": "Age", "type": "date", "jsonPath": ".spec.since"}]
+        api = self.start(manifest)
+        created = api.ok("POST", CUPS, cup("one") | {"spec": {"since": "2001-01-01t00:00:00z"}})
+        with self.subTest("a date column"):
+            api.headers["Accept"] = "application/json;as=Table;v=v1;g=meta.k8s.io"
+            self.assertRegex(api.ok("GET", CUPS)["rows"][0]["cells"][1], r"^\d+y$")
+        del api.headers["Accept"]
+        self.assertEqual(api.ok("GET", f"{CUPS}/one", at=created["metadata"]["creationTimestamp"].lower()), created)
+        self.assertEqual(api.names(CUPS, at="0000-01-01t00:00:00z"), [])
+        for invalid in ("2001-02-30T00:00:00Z", "2001-1-1T0:0:0Z", "9999-12-31T23:59:59-23:59"):
+            self.assertEqual(api.send("GET", CUPS, at=invalid).status, 400, invalid)
 
     def test_a_long_name_prefix_is_cut(self):
         name = self.start(crd()).ok("POST", CUPS, {"metadata": {"generateName": "a" * 253}})["metadata"]["name"]

@@ -1,13 +1,12 @@
 #include "service/resources/api/answer_form.h"
 
-#include <google/protobuf/util/time_util.h>
-
 #include <algorithm>
 #include <chrono>
 
 #include "projections/resources/table.h"
 #include "schema/json/parsed_size.h"
 #include "schema/resources/query/json_path.h"
+#include "schema/text/rfc3339.h"
 #include "service/resources/write/object.h"
 #include "service/rpc/memory_reservation.h"
 
@@ -135,12 +134,12 @@ std::string AnswerForm::one(std::string_view text, Position position) const {
 }
 
 std::string age_text(std::string_view time) {
-  google::protobuf::Timestamp since;
-  if (!google::protobuf::util::TimeUtil::FromString(std::string(time), &since)) return "<unknown>";
+  const std::optional<UnixTime> since = parse_rfc3339(time);
+  if (!since) return "<unknown>";
   const std::int64_t now = std::chrono::duration_cast<std::chrono::seconds>(
                                std::chrono::system_clock::now().time_since_epoch())
                                .count();
-  const std::int64_t seconds = std::max<std::int64_t>(now - since.seconds(), 0);
+  const std::int64_t seconds = std::max<std::int64_t>(now - since->seconds, 0);
   constexpr std::int64_t kMinute = 60, kHour = 3600, kDay = 86400, kYear = 365 * kDay;
   // Two units while the first is small.
   const auto text = [&](std::int64_t unit, char name, std::int64_t part, char part_name,

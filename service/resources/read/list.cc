@@ -1,7 +1,5 @@
 #include "projections/resources/list.h"
 
-#include <google/protobuf/util/time_util.h>
-
 #include <algorithm>
 #include <charconv>
 
@@ -10,7 +8,7 @@
 #include "projections/resources/table.h"
 #include "projections/resources/type_indexes.h"
 #include "schema/text/quote.h"
-#include "service/api/proto_time.h"
+#include "schema/text/rfc3339.h"
 #include "service/resources/defaults.h"
 #include "service/resources/read/cursor.h"
 #include "service/resources/registry/manifests.h"
@@ -39,14 +37,15 @@ Position moment_of(Connection& connection, const std::string& at) {
     throw ResourceError::bad_request(is + "in the future; the log is at position " +
                                      std::to_string(head.value));
   }
-  google::protobuf::Timestamp time;
-  if (!google::protobuf::util::TimeUtil::FromString(at, &time))
+  std::optional<UnixTime> time = parse_rfc3339(at);
+  if (!time)
     throw ResourceError::bad_request(is +
                                      "no position of the log, and no time such as "
                                      "2026-11-30T06:50:33Z");
   // Creation times have whole seconds, and the object exists within that second.
-  if (at.find('.') == std::string::npos) time.set_nanos(999'999'000);
-  const Timestamp moment = from_proto(time, "at");
+  if (at.find('.') == std::string::npos) time->nanos = 999'999'000;
+  const Timestamp moment{std::chrono::seconds(time->seconds) +
+                         std::chrono::microseconds(time->nanos / 1000)};
   if (moment > std::chrono::floor<std::chrono::microseconds>(std::chrono::system_clock::now()) +
                    kClockTolerance)
     throw ResourceError::bad_request(is + "in the future");
