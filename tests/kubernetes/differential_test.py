@@ -3,6 +3,8 @@
 WRIT_SEED chooses other random sequences, and WRIT_SEQUENCES how many.
 """
 
+import contextlib
+import itertools
 import json
 import os
 import random
@@ -23,6 +25,12 @@ SEED = int(os.environ.get("WRIT_SEED", "1"))
 SEQUENCES = int(os.environ.get("WRIT_SEQUENCES", "5"))
 STEPS = 200
 MANUAL = Path(__file__).parents[2] / "docs/reference/kubernetes.md"
+SELECTORS = [{}, *({"labelSelector": one} for one in LABEL_SELECTORS), *({"fieldSelector": one} for one in FIELD_SELECTORS)]
+# Each selector matches an object named `a` with one of these. Its event is the last that a watch reads.
+SENTINEL_LABELS = [{"a": "1", "b": "1"}, {"a": "2"}, {"a": ""}]
+WATCH_LIST = {"resourceVersionMatch": "NotOlderThan", "allowWatchBookmarks": "true"}
+# The ways to begin a watch with the existing objects.
+INITIAL_EVENTS = [{}, {"resourceVersion": "0"}, WATCH_LIST | {"sendInitialEvents": "true"}]
 TRUE_RULES = [
     "self.namespace == 'a' && self.__namespace__ == 'a'",
     "'%s %d %.2f %x %b %o %%'.format(['a', -1, 1.5, 255, 5, 8]) == 'a -1 1.50 ff 101 10 %'",
@@ -57,6 +65,17 @@ class Side:
     def create(self, name, **metadata):
         return self.api.ok("POST", self.cups, TYPE | cup(name, **metadata))["metadata"]
 
+    def send(self, request):
+        """Of a list with a selector, returns all pages as one, because the last may be empty on either server."""
+        response = self.api.send(request.method, self.cups + request.path, request.body, **request.query)
+        query = {key: value for key, value in request.query.items() if not key.startswith("resourceVersion")}
+        if response.status == 200 and any("Selector" in key for key in query):
+            pages = [response.body]
+            while cursor := pages[-1]["metadata"].pop("continue", None):
+                pages.append(self.api.ok("GET", self.cups, **query | {"continue": cursor}))
+            response.body["items"] = [page["items"] for page in pages if page["items"]]
+        return response
+
     def comparable(self, value):
         """Numbers uids and versions in order of appearance, so that equal ones must be equal on both servers."""
         if isinstance(value, list):
@@ -68,7 +87,7 @@ class Side:
         if "items" in value:
             return self.comparable(value["items"]), bool(value["metadata"].get("continue"))
         if value.get("kind") == "Scale":
-            value = value | {"spec": {"replicas": 0} | value["spec"]}
+            value = value | {"spec": {"replicas": 0} | value["spec"]}  # kube-apiserver omits a zero
         if is_finalized(value):
             value = {key: one for key, one in value.items() if key != "resourceVersion"}
         if "deletionGracePeriodSeconds" in value:  # only kube-apiserver sets it, and counts the mark as a generation
@@ -77,14 +96,45 @@ class Side:
                 else bool(one) if key.endswith("Timestamp") else self.comparable(one)
                 for key, one in sorted(value.items()) if key not in ("managedFields", "deletionGracePeriodSeconds")}
 
+    def write_sentinels(self):
+        self.api.send("PATCH", f"{self.cups}/a", [{"op": "remove", "path": "/metadata/finalizers"}])
+        for labels in SENTINEL_LABELS:
+            self.api.send("DELETE", f"{self.cups}/a")
+            self.create("a", labels=labels, annotations={"sentinel": ""})
+
     def watch(self, **query):
-        with self.api.open("GET", self.cups, watch="true", timeoutSeconds=2, **query) as lines:
-            events = [json.loads(line) for line in lines]
-        # Only Writ shows the removal of the last finalizer.
-        for event in events:
-            if event["type"] == "DELETED":
-                event["object"]["metadata"].pop("finalizers", None)
-        return [event for event in events if event["type"] == "DELETED" or not is_finalized(event["object"]["metadata"])]
+        """Yields the events before the first sentinel."""
+        with self.api.open("GET", self.cups, watch="true", **query) as lines:
+            assert lines.status == 200, (query, lines.read())
+            for event in map(json.loads, lines):
+                assert event["type"] != "ERROR", (query, event)
+                metadata = event["object"]["metadata"]
+                annotations = metadata.get("annotations", {})
+                if "sentinel" in annotations:
+                    return
+                if event["type"] == "BOOKMARK":
+                    if "k8s.io/initial-events-end" in annotations:  # the others depend on time
+                        yield {"type": "BOOKMARK"}
+                elif event["type"] == "DELETED":  # only Writ shows the removal of the last finalizer
+                    metadata.pop("finalizers", None)
+                    yield event
+                elif not is_finalized(metadata):
+                    yield event
+        raise AssertionError(f"the watch {query} ended before a sentinel")
+
+    def watches(self):
+        """Ends the sequence, and returns the events of each kind of watch with its title."""
+        with contextlib.ExitStack() as stack:
+            watches = {}
+            for begin, selector in itertools.product(INITIAL_EVENTS, ({}, {"labelSelector": "!b"})):
+                events = stack.enter_context(contextlib.closing(self.watch(**begin, **selector)))
+                # The owners always match, and the first event shows that the server has taken its snapshot.
+                watches[str(begin | selector)] = itertools.chain([next(events)], events)
+            self.write_sentinels()
+            for query in (*SELECTORS, WATCH_LIST | {"sendInitialEvents": "false"}):
+                watches[f"from the start: {query}"] = self.watch(resourceVersion=self.start, **query)
+            with ThreadPoolExecutor(len(watches)) as pool:
+                return dict(zip(watches, pool.map(list, watches.values()), strict=True))
 
 
 class Differential(unittest.TestCase):
@@ -109,7 +159,7 @@ class Differential(unittest.TestCase):
             outcomes, log = [], [f"step {step}"]
             for side in sides:
                 request = side.requests.next()
-                response = side.api.send(request.method, side.cups + request.path, request.body, **request.query)
+                response = side.send(request)
                 side.requests.note(request, response.body)
                 warned = response.status < 300 and any("unknown" in warning for warning in response.warnings)
                 outcomes.append((response.status, side.comparable(response.body), warned))
@@ -122,13 +172,12 @@ class Differential(unittest.TestCase):
         return statuses
 
     def compare_watches(self, sides):
-        queries = [{}, *({"labelSelector": one} for one in LABEL_SELECTORS), *({"fieldSelector": one} for one in FIELD_SELECTORS)]
-        with ThreadPoolExecutor(2 * len(queries)) as pool:
-            watches = [[pool.submit(side.watch, resourceVersion=side.start, **query) for side in sides] for query in queries]
-        self.assertGreater(len(watches[0][0].result()), 10)
-        for query, pair in zip(queries, watches, strict=True):
-            self.assertEqual(*(side.comparable(watch.result()) for side, watch in zip(sides, pair, strict=True)), query)
+        for query in SELECTORS:
             self.assertEqual(*(side.api.names(side.cups, limit=1, **query) for side in sides), query)
+        watches = [side.watches() for side in sides]
+        self.assertGreater(len(watches[0]["from the start: {}"]), 10)
+        for title in watches[0]:
+            self.assertEqual(*(side.comparable(one[title]) for side, one in zip(sides, watches, strict=True)), title)
 
     def test_the_manual_has_each_difference_in_a_status_code(self):
         def statuses(side):
@@ -147,6 +196,8 @@ class Differential(unittest.TestCase):
                 "Creating with two controllers": post(name="b", ownerReferences=owners),
                 "Changing metadata that the server sets": ("PATCH", one, {"metadata": {"generation": 9}}),
                 "JSON Patch `replace` of a missing value": ("PATCH", one, [{"op": "replace", "path": "/spec/port", "value": 1}]),
+                "JSON Patch `copy` of a missing value": (
+                    "PATCH", one, [{"op": "copy", "from": "/spec/ratio", "path": "/spec/free"}]),
                 "An unknown field in a `Strict` patch": ("PATCH", f"{one}?fieldValidation=Strict&", {"spec": {"unknown": 1}}),
                 "An unknown spec field at `/status`": ("PATCH", f"{one}/status?fieldValidation=Strict&", {"spec": {"x": 1}}),
                 "An invalid body that also conflicts": post(name="one", labels={"a b": ""}),
@@ -161,6 +212,13 @@ class Differential(unittest.TestCase):
         writ, kube = (dict(statuses(Side(api, "manual"))) for api in self.servers)
         self.assertEqual([(title, kube[title], writ[title]) for title in writ],
                          re.findall(r"(?m)^\| (.+?) \| (\d{3}) \| (\d{3})", MANUAL.read_text()))
+
+    def test_only_writ_shows_zero_replicas(self):
+        def spec(side):
+            side.create("one")
+            return side.api.ok("PATCH", f"{side.cups}/one/scale", {"spec": {"replicas": 0}})["spec"]
+
+        self.assertEqual([spec(Side(api, "scale")) for api in self.servers], [{"replicas": 0}, {}])
 
     def test_leases(self):
         def outcomes(side):

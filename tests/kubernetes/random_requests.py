@@ -158,7 +158,8 @@ class Requests:
         return Request("DELETE", f"/{name}", body | {"dryRun": list(dry_run.values())}, dry_run)
 
     def get(self, name):
-        return Request("GET", f"/{name}{self.pick(['', '/status', '/scale'], ['/other'])}")
+        query = self.some(resourceVersion=[["0", *(one["metadata"]["resourceVersion"] for one in self.seen[name][-3:])]])
+        return Request("GET", f"/{name}{self.pick(['', '/status', '/scale'], ['/other'])}", None, query)
 
     def list(self, _):
         limit = {"limit": self.pick([0, 1, 1, 2, 500], ["x"])}
@@ -166,7 +167,7 @@ class Requests:
             return Request("GET", "", None, self.pick(self.cursors[-3:], [{"continue": "x"}]) | limit)
         query = self.some(labelSelector=(LABEL_SELECTORS, ["a in 1", "a=b=c", "a>x"]),
                           fieldSelector=(FIELD_SELECTORS, ["spec.color=x", "metadata.name"]))
-        if self.versions and self.rng.random() < 0.3:
-            query |= {"resourceVersion": self.rng.choice(self.versions), "resourceVersionMatch": "Exact"}
-        # A selector's last page may be empty on either server.
-        return Request("GET", "", None, query if any("Selector" in key for key in query) else query | limit)
+        if self.versions and self.rng.random() < 0.5:
+            query |= {"resourceVersion": self.rng.choice(self.versions),
+                      "resourceVersionMatch": self.pick(["Exact", "NotOlderThan"])}
+        return Request("GET", "", None, query | limit)
