@@ -9,6 +9,7 @@
 #include "service/settings/submit.h"
 #include "tests/acceptance/support/log_checks.h"
 #include "tests/acceptance/support/resources.h"
+#include "tests/acceptance/support/tokens.h"
 
 namespace writ::test {
 namespace {
@@ -95,6 +96,57 @@ BOOST_AUTO_TEST_CASE(an_upgrade_can_be_rolled_back_and_done_again) {
   BOOST_TEST(stored.find(R"("later": {"a": [1]})") != std::string::npos, stored);
   BOOST_TEST(stored.find("kept") != std::string::npos, stored);
   BOOST_TEST(broken_invariants(database.conninfo()).empty());
+}
+
+// The row of the previous release in "Mixed versions" of docs/operations/high-availability.md.
+BOOST_AUTO_TEST_CASE(a_lock_stops_the_writes_of_a_running_old_server_but_not_its_reads) {
+  const TestDatabase database = TestDatabase::empty();
+  Tokens tokens({"leaked"});
+  tokens.create("admin", "admin", "*");
+  const std::vector<std::string> arguments = tokens.with(on(database));
+  WritProcess old_server(arguments, {}, previous_program());
+  const WritProcess new_server(arguments);
+  const auto run_on_new = [&](std::vector<std::string> command) {
+    command.push_back("--url=http://127.0.0.1:" + std::to_string(new_server.port()));
+    const WritRun run = run_writ(std::move(command), {{"WRIT_TOKEN", tokens.secret("admin")}});
+    BOOST_REQUIRE_MESSAGE(run.status == 0, run.err);
+  };
+  const auto read_lab = [&](const WritProcess& server, const std::string& caller) {
+    return ApiClient(server.port())
+        .call("GetSettings", Json::object({{"key", key_json("lab")}}), tokens.as(caller));
+  };
+  const auto write_on_old = [&](const std::string& domain) {
+    return ApiClient(old_server.port())
+        .call("CreateSettings", create_json(key_json(domain), queue_settings("q")),
+              tokens.as("admin"));
+  };
+  const auto head = [&] {
+    return query_one(database.conninfo(), "SELECT position FROM writ.log_head");
+  };
+
+  run_on_new({"set", "run.default_queue=locked"});
+  run_on_new({"set", "-d", "lab", "run.default_queue=own"});
+  BOOST_TEST(write_on_old("before").status == 200);
+  run_on_new({"lock", "run.default_queue", "-m", "one queue"});
+  const std::string locked_at = head();
+  const HttpAnswer refused = write_on_old("after");
+  BOOST_TEST(refused.code() == "unavailable", refused.body);
+  BOOST_TEST(head() == locked_at);
+
+  const auto queue_on = [&](const WritProcess& server, const std::string& caller) {
+    return text_at(read_lab(server, caller).json(),
+                   {"settingsRecord", "settings", "run", "defaultQueue", "stringValue"});
+  };
+  BOOST_TEST(queue_on(new_server, "admin") == "locked");
+  BOOST_TEST(queue_on(old_server, "admin") == "own");
+  run_on_new({"token", "revoke", "leaked"});
+  BOOST_TEST(read_lab(new_server, "leaked").status == 401);
+  BOOST_TEST(queue_on(old_server, "leaked") == "own");
+
+  BOOST_TEST(old_server.stop() == 0);
+  WritProcess restarted(arguments, {}, WritProcess::kDoNotWait, previous_program());
+  BOOST_TEST(restarted.wait(std::chrono::minutes(1)) == 1);
+  BOOST_TEST(restarted.log().find("newer program") != std::string::npos, restarted.log());
 }
 
 }  // namespace writ::test
