@@ -56,6 +56,18 @@ std::vector<identity::v1::Principal> principals_of_file(const std::vector<Token>
   return principals;
 }
 
+std::set<std::string> edited_entries(const std::vector<identity::v1::Principal>& before,
+                                     const std::vector<identity::v1::Principal>& after) {
+  std::map<std::string, std::string> contents;
+  for (const auto& entry : before) contents[entry.id()] = entry.SerializeAsString();
+  std::set<std::string> ids;
+  for (const auto& entry : after)
+    if (const auto old = contents.find(entry.id());
+        old != contents.end() && old->second != entry.SerializeAsString())
+      ids.insert(entry.id());
+  return ids;
+}
+
 }  // namespace
 
 TokenFileRecorder::TokenFileRecorder(Sequencer& sequencer, const Authenticator& authenticator,
@@ -112,7 +124,9 @@ void TokenFileRecorder::record_changes() {
   for (const Token& token : *tokens) left.erase(token.caller.principal);
 
   AccessCommand access;
-  access.in_file = principals_of_file(*tokens, source_);
+  const auto entries = principals_of_file(*tokens, source_);
+  access.in_file = entries;
+  if (seen_) access.edited_in_file = edited_entries(principals_of_file(*seen_, source_), entries);
   access.left_file.assign(left.begin(), left.end());
   access.caller.name = "writ:token-file";
   Command command;
@@ -121,6 +135,17 @@ void TokenFileRecorder::record_changes() {
   submit_access(sequencer_, std::move(access), std::move(command));
   seen_ = tokens;
   recorded_ = true;
+  warn_of_stale_copies(entries);
+}
+
+void TokenFileRecorder::warn_of_stale_copies(const std::vector<identity::v1::Principal>& entries) {
+  directory_.catch_up();
+  for (const identity::v1::Principal& entry : entries)
+    if (const auto recorded = directory_.find(entry.id());
+        recorded && !recorded->revoked && may_be_stale_copy(PrincipalRights(entry), *recorded))
+      warn_("the token " + quote(entry.name()) + " keeps the access recorded from " +
+            quote(recorded->file) + ", although " + quote(source_) +
+            " allows more; update that file, or edit the entry while this server runs");
 }
 
 }  // namespace writ

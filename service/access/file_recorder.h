@@ -16,7 +16,8 @@ namespace writ {
 /// nothing, so that an upgrade alone can be rolled back.
 ///
 /// An entry is revoked if this server saw it leave, or if it was recorded from the same host and
-/// path. Others that the file lacks may belong to another server's file.
+/// path. Others that the file lacks may belong to another server's file. An entry gains access on
+/// the same terms: if this server saw it change, or if it was recorded from the same host and path.
 class TokenFileRecorder {
  public:
   TokenFileRecorder(Sequencer& sequencer, const Authenticator& authenticator,
@@ -28,6 +29,7 @@ class TokenFileRecorder {
  private:
   void run(const std::stop_token& stop);
   void record_changes();
+  void warn_of_stale_copies(const std::vector<identity::v1::Principal>& entries);
 
   Sequencer& sequencer_;
   const Authenticator& authenticator_;

@@ -50,7 +50,7 @@ void stage_access_change(const AccessCommand& command, const identity::v1::Acces
 
 Decision decide_access_command(const std::any& body, Reader& reader) {
   const auto& command = std::any_cast<const AccessCommand&>(body);
-  record_file_tokens(reader, command.in_file);
+  record_file_tokens(reader, command.in_file, command.edited_in_file);
   for (const std::string& id : command.left_file)
     if (auto principal = read_principal(reader, id);
         principal.has_token() && !principal.token().revoked())
@@ -80,10 +80,25 @@ std::vector<StreamName> access_streams_to_load(const std::any& body) {
 
 }  // namespace
 
-void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries) {
+bool may_be_stale_copy(const PrincipalRights& entry, const PrincipalRights& recorded) {
+  if (recorded.file.empty() || recorded.file == entry.file) return false;
+  const Caller &wanted = entry.caller, &held = recorded.caller;
+  const bool lasts_longer = held.expires && (!wanted.expires || *wanted.expires > *held.expires);
+  // The name decides who counts as another person in an approval.
+  return lasts_longer || wanted.name != held.name || wanted.instance != held.instance ||
+         (wanted.is_person && !held.is_person) ||
+         std::ranges::any_of(wanted.grants,
+                             [&](const Grant& one) { return !held.may(one.role, one.scope); });
+}
+
+void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries,
+                        const std::set<std::string>& edited) {
   for (identity::v1::Principal entry : entries) {
     const identity::v1::Principal recorded = read_principal(reader, entry.id());
     if (recorded.token().revoked() || file_entry_content(recorded) == file_entry_content(entry))
+      continue;
+    if (!edited.contains(entry.id()) &&
+        may_be_stale_copy(PrincipalRights(entry), PrincipalRights(recorded)))
       continue;
     for (identity::v1::RoleGrant& grant : *entry.mutable_grants())
       *grant.mutable_granted_at() = to_proto(reader.now());

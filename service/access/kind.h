@@ -1,10 +1,12 @@
 #pragma once
 
 #include <functional>
+#include <set>
 #include <string>
 #include <vector>
 
 #include "events/log/write/sequencer.h"
+#include "service/identity/principal.h"
 #include "service/rpc/caller.h"
 #include "writ/identity/v1/access.pb.h"
 
@@ -14,6 +16,7 @@ namespace writ {
 struct AccessCommand {
   std::vector<identity::v1::Principal> in_file = {};  ///< Entries of a token file, to record.
   std::vector<std::string> left_file = {};            ///< Ids of entries that were removed from it.
+  std::set<std::string> edited_in_file = {};  ///< Ids of entries that the server saw change.
   std::vector<identity::v1::AccessChange> changes = {};
   std::string restore_event = {};  ///< kAccessSuspended, kAccessConfirmed or "".
 
@@ -31,7 +34,13 @@ StreamKind access_kind();
 /// and what Sequencer::submit throws.
 Accepted submit_access(Sequencer& sequencer, AccessCommand access, Command command);
 
-/// Stages the events that record these entries of a token file. A revoked one stays revoked.
-void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries);
+/// Whether an entry of a token file allows more than the log does, which has it from another file.
+/// Nothing tells which of the two is newer, so the entry may be an old copy.
+bool may_be_stale_copy(const PrincipalRights& entry, const PrincipalRights& recorded);
+
+/// Stages the events that record these entries of a token file. A revoked one stays revoked, and
+/// one that may be a stale copy is skipped unless its id is in `edited`.
+void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries,
+                        const std::set<std::string>& edited = {});
 
 }  // namespace writ

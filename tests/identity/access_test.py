@@ -10,7 +10,20 @@ import subprocess
 import time
 
 import notes
-from installation import ACCESS, AUDIT, NOTES, REVOCATION_SECONDS, SETTINGS, WHO, Installation, frame, main, opened, send
+from installation import (
+    ACCESS,
+    AUDIT,
+    NOTES,
+    REVOCATION_SECONDS,
+    SETTINGS,
+    WHO,
+    Installation,
+    frame,
+    lifetimes,
+    main,
+    opened,
+    send,
+)
 from issuer import Issuer, openssl
 
 
@@ -152,13 +165,19 @@ class Grants(Installation):
         self.assertEqual([one.status for one in retried], [200, 409])
 
     def test_an_expired_token_is_refused_and_listed_only_for_its_time(self):
-        end = datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=3)
-        made = self.call(ACCESS + "CreateToken", {"name": "brief", "role": "editor", "scopes": ["*"], "expires": end.isoformat()})
+        for seconds in lifetimes():
+            name, end = f"brief{seconds}", datetime.datetime.now(datetime.UTC) + datetime.timedelta(seconds=seconds)
+            request = {"name": name, "role": "editor", "scopes": ["*"], "expires": end.isoformat()}
+            response = send(self.server, ACCESS + "CreateToken", self.root, request)
+            if time.time() < end.timestamp():
+                break
+        self.assertEqual(response.status, 200, response.text)
+        made = json.loads(response.text)
         self.eventually(lambda: not self.accepts(made["secret"]))
         self.assert_refused(made["secret"], 401, "expired")
         self.assertNotIn("brief", self.writ("grants"))
-        self.assertIn("brief", self.writ("grants", "--at", made["position"]))
-        self.assertRegex(self.writ("token", "list", "--url", self.server.url), r"brief .*\(expired\)")
+        self.assertIn(name, self.writ("grants", "--at", made["position"]))
+        self.assertRegex(self.writ("token", "list", "--url", self.server.url), rf"{name} .*\(expired\)")
 
 
 class Servers(Installation):
@@ -226,6 +245,15 @@ class Servers(Installation):
         self.assertTrue(self.accepts(only_there))
         self.assertFalse(self.accepts(only_there, first))
 
+        # The new entry shows when the restarted server has recorded its old copy.
+        self.server.__exit__()
+        self.file_token("later", "viewer", "*", file=copy)
+        self.server = self.serve(file=copy)
+        self.eventually(lambda: "(later)" in self.writ("grants", "--url", first.url))
+        self.assertRegex(self.writ("grants", "--url", first.url), r"\(demoted\) +viewer")
+        self.assertEqual(self.who(demoted)["roles"], [{"role": "viewer", "scopes": ["*"]}])
+        self.eventually(lambda: '"demoted" keeps the access recorded' in self.server.log.read_text())
+
         before = self.changes()
         self.file.rename(self.home / "away")
         self.eventually(lambda: not self.accepts(self.root, first))
@@ -233,6 +261,40 @@ class Servers(Installation):
         first.restart()
         time.sleep(REVOCATION_SECONDS)
         self.assertEqual(self.changes(), before)
+
+    def test_a_file_token_gains_access_only_from_a_file_that_is_known_to_be_newer(self):
+        token = self.file_token("ci", "editor", "*", "--expires-in", "2h")
+        copy = shutil.copy(self.file, self.home / "copy.json")
+        self.serve()
+        self.writ("token", "record")
+
+        def edit(file, **fields):
+            content = json.loads(file.read_text())
+            next(one for one in content["tokens"] if one["name"] == "ci").update(fields)
+            (self.home / "new").write_text(json.dumps(content))
+            (self.home / "new").chmod(0o600)
+            (self.home / "new").rename(file)
+
+        def recorded():
+            entry, = (one for one in self.call(ACCESS + "ListPrincipals", {})["principals"] if one["name"] == "ci")
+            return entry["grants"][0]["role"], entry["token"]["expires"]
+
+        sooner = (datetime.datetime.now(datetime.UTC) + datetime.timedelta(hours=1)).strftime("%Y-%m-%dT%H:%M:%SZ")
+        edit(self.file, expires=sooner)
+        self.eventually(lambda: recorded() == ("editor", sooner))
+        self.file_token("there", "viewer", "*", file=copy)
+        self.serve(file=copy)
+        self.eventually(lambda: "(there)" in self.writ("grants"))
+        self.assertEqual(recorded(), ("editor", sooner))
+
+        self.server.__exit__()
+        edit(self.file, role="admin")
+        self.server = self.serve()
+        self.eventually(lambda: self.who(token)["roles"] == [{"role": "admin", "scopes": ["*"]}])
+
+        # A server that sees the entry change may record it, whichever file the log has it from.
+        edit(copy, expires="2100-01-01T00:00:00Z")
+        self.eventually(lambda: recorded() == ("editor", "2100-01-01T00:00:00Z"))
 
     def test_more_principals_than_fit_a_query_or_a_page(self):
         content = json.loads(self.file.read_text())
@@ -269,6 +331,8 @@ class Servers(Installation):
     def test_without_the_database_access_lasts_as_long_as_stale_reads(self):
         strict = self.serve()
         token = self.issue("ci", "viewer", "*")
+        brief = self.serve("--stale-reads", "2s")
+        self.call(SETTINGS + "GetSettings", {"key": {}}, token, brief)
         lenient = self.serve("--stale-reads", "10m")
         self.call(SETTINGS + "GetSettings", {"key": {}}, token, lenient)
         name = re.search(r"dbname=(\S+)", self.database)[1]
@@ -277,6 +341,7 @@ class Servers(Installation):
         time.sleep(2 * REVOCATION_SECONDS)
         self.assert_refused(token, 503, "cannot check for revoked access", strict)
         self.call(SETTINGS + "GetSettings", {"key": {}}, token, lenient)
+        self.eventually(lambda: "check for revoked access" in send(brief, SETTINGS + "GetSettings", token, {"key": {}}).text)
         self.sql(f"ALTER DATABASE {name} ALLOW_CONNECTIONS true", self.host.conninfo())
         self.eventually(lambda: self.accepts(token, strict))
 

@@ -26,6 +26,12 @@ REVOCATION_SECONDS = 1.05
 Response = collections.namedtuple("Response", "status text headers")
 
 
+def lifetimes():
+    """Seconds for something that must not expire before a step has ended. Repeat the step with the next one if it did."""
+    yield from (1, 2, 4, 8, 16, 32)
+    raise AssertionError("every lifetime passed before the step had ended")
+
+
 def frame(message):
     data = message if isinstance(message, bytes) else json.dumps(message).encode()
     return b"\0" + len(data).to_bytes(4, "big") + data

@@ -6,7 +6,7 @@ import subprocess
 import time
 import urllib.parse
 
-from installation import AUDIT, WHO, Installation, frame, main, opened, send
+from installation import AUDIT, WHO, Installation, frame, lifetimes, main, opened, send
 from issuer import Issuer, Key, b64, openssl
 
 
@@ -96,8 +96,15 @@ class Tokens(WithIssuer):
 
     def test_watches_end_with_expiry_sign_out_and_the_grant(self):
         self.start()
-        for claims, command, cause in (({"exp": time.time() + 4}, ("whoami",), b"expired"),
-                                       ({"iat": time.time() + 45}, ("revoke", "--all", "--user", "ann@example.com"), b"revoked"),
+        for seconds in lifetimes():
+            end = int(time.time()) + 1 + seconds
+            with opened(self.server, AUDIT + "WatchChanges", self.jwt(exp=end), frame({})) as watch:
+                first = watch.read(1)
+                if time.time() < end:
+                    self.assertEqual(first, b"\0", "a message, not the end")
+                    self.assertIn(b"expired", watch.read())
+                    break
+        for claims, command, cause in (({"iat": time.time() + 45}, ("revoke", "--all", "--user", "ann@example.com"), b"revoked"),
                                        ({"person": "bob"}, ("revoke", "editor", "--group", "ml"), b"has no role")):
             with opened(self.server, AUDIT + "WatchChanges", self.jwt(**claims), frame({})) as watch:
                 self.assertEqual(watch.read(1), b"\0", "a message, not the end")
