@@ -12,7 +12,8 @@ namespace writ {
 namespace {
 
 constexpr std::chrono::milliseconds kDirectoryPollInterval{200};
-constexpr std::chrono::milliseconds kRevocationDelay{1000};
+// A revocation must hold within a second, and an open watch checks access only every 250 ms.
+constexpr std::chrono::milliseconds kRevocationDelay{750};
 constexpr std::chrono::seconds kDirectoryWait{3};
 constexpr std::chrono::seconds kDirectoryPollTimeout{2};
 constexpr std::chrono::seconds kDirectoryLoadTimeout{64};
