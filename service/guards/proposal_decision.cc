@@ -140,18 +140,25 @@ Decision decide_opening(const ProposalCommand& command, const Caller& caller, Re
                                 std::vector<std::string>()}};
 }
 
-ChangePlan plan_again(const ProposalCommand& command, const gv::StoredProposal& stored,
-                      Reader& reader) {
+ProposalCheck check_proposal(const ProposalCommand& command, const gv::StoredProposal& stored,
+                             Reader& reader) {
   try {
     const Caller proposer = current_rights(reader, stored.proposer());
     require_editor(stored.proposal(), proposer);
-    return plan_proposal(command, proposer, reader);
+    return {plan_proposal(command, proposer, reader)};
   } catch (const ConnectError& e) {
-    ConnectError stale(Code::kFailedPrecondition,
-                       proposal_name(command.id) + " is stale: " + e.what());
-    for (const auto& detail : e.details()) stale = std::move(stale).with_detail(detail);
-    throw ConnectError(stale);
+    return {{}, e};
   }
+}
+
+ChangePlan plan_again(const ProposalCommand& command, const gv::StoredProposal& stored,
+                      Reader& reader) {
+  ProposalCheck check = check_proposal(command, stored, reader);
+  if (!check.stale) return std::move(check.plan);
+  ConnectError stale(Code::kFailedPrecondition,
+                     proposal_name(command.id) + " is stale: " + check.stale->what());
+  for (const auto& detail : check.stale->details()) stale = std::move(stale).with_detail(detail);
+  throw ConnectError(stale);
 }
 
 /// Drops the approvals of people who have lost the right to give them.
@@ -219,6 +226,8 @@ Decision decide_proposal(const std::any& body, Reader& reader) {
   const auto& command = std::any_cast<const ProposalCommand&>(body);
   try {
     record_file_tokens(reader, command.set.file_tokens);
+    if (command.action == ProposalCommand::Action::kCheck)
+      return Rejected{check_proposal(command, read_proposal(reader, command.id), reader)};
     // Not the rights at authentication, which a revocation may have overtaken.
     const Caller caller = current_rights(reader, caller_ref(command.set.caller));
     if (command.action == ProposalCommand::Action::kOpen)

@@ -1,6 +1,9 @@
 #pragma once
 
+#include <optional>
+
 #include "projections/settings/proposals.h"
+#include "service/rpc/error.h"
 #include "service/settings/change_set.h"
 
 namespace writ {
@@ -8,7 +11,7 @@ namespace writ {
 inline constexpr char kProposalKind[] = "proposal";
 
 struct ProposalCommand {
-  enum class Action { kOpen, kApprove, kReject };
+  enum class Action { kOpen, kApprove, kReject, kCheck };
   Action action = Action::kOpen;
   ProposalId id = {};  ///< Not for kOpen.
   guard::v1::ProposalContent content = {};
@@ -16,8 +19,15 @@ struct ProposalCommand {
   std::string comment = {};  ///< The reason of a review; `set` has that of the proposal.
 };
 
+/// What an approval would find now.
+struct ProposalCheck {
+  ChangePlan plan;
+  std::optional<ConnectError> stale = {};  ///< Why there is no plan.
+};
+
 /// Decides ProposalCommands. A rejection holds a ConnectError or, instead of a duplicate, the
-/// ProposalId of the same open proposal.
+/// ProposalId of the same open proposal. kCheck appends nothing: its rejection holds a
+/// ProposalCheck.
 StreamKind proposal_kind();
 
 /// Makes an erasure also close and erase the proposals that hold a copy of the content.

@@ -95,6 +95,19 @@ void add_moved(const GuardSources& sources, const RequestContext& context, Posit
   }
 }
 
+ProposalCheck dry_run_approval(const GuardSources& sources, RequestContext context,
+                               const LoadedProposal& loaded) {
+  context.idempotency_key.clear();  // it belongs to a real change
+  ProposalCommand command{ProposalCommand::Action::kCheck, loaded.id, loaded.stored.content(),
+                          to_change_set(loaded.stored.content().changes())};
+  const std::size_t bytes = bind_to_request(context, &command.set) + command.content.ByteSizeLong();
+  command.set.dry_run = true;  // for its differences
+  command.set.file_tokens = sources.token_file.unrecorded();
+  Outcome outcome =
+      submit_as_caller(sources.sequencer, context, kProposalKind, std::move(command), bytes, "");
+  return std::any_cast<ProposalCheck>(std::move(std::get<Rejected>(outcome).why));
+}
+
 gv::ReviewProposalResponse review_proposal(const GuardSources& sources,
                                            const RequestContext& context, std::uint64_t wanted,
                                            ProposalCommand::Action action) {
@@ -177,16 +190,13 @@ gv::GetProposalResponse get_proposal(const GuardSources& sources, const RequestC
   *response.mutable_proposal() = loaded.stored.proposal();
   *response.mutable_diffs() = content.diffs();
   if (response.proposal().state() != gv::PROPOSAL_STATE_OPEN) return response;
-  ChangePlan plan;
-  try {
-    plan = content.has_access()
-               ? describe_access(content.access())
-               : dry_run_changes(sources.sequencer, context, to_change_set(content.changes()));
-  } catch (const ConnectError& e) {
-    response.set_stale(e.what());
-    add_moved(sources, context, loaded.id.number, e, &response);
+  const ProposalCheck check = dry_run_approval(sources, context, loaded);
+  if (check.stale) {
+    response.set_stale(check.stale->what());
+    add_moved(sources, context, loaded.id.number, *check.stale, &response);
     return response;
   }
+  const ChangePlan& plan = check.plan;
   // As of now: an exception's duration counts from its approval.
   response.clear_diffs();
   for (const auto& [name, diff] : plan.diffs) *response.add_diffs() = diff;

@@ -37,6 +37,41 @@ class Approvals(Deployment):
         self.writ("approve " + self.propose("unprotect -d production", "admin"))
         self.writ("set labels.inherited=1")
 
+    def test_each_kind_of_write_waits_for_its_approval_and_then_applies(self):
+        self.writ(f"set -d production {GPU}=8")
+        self.writ(f"set {RECSYS} {GPU}=1")
+        self.writ(f"set {RECSYS} {GPU}=2")
+        self.write("edited.yaml", f"{GPU}: 3\n")
+
+        def approve(command, observe, expected):
+            before = observe()
+            number = self.propose(command, "admin")
+            self.assertEqual(observe(), before, command)
+            self.writ(f"approve {number}")
+            self.assertNotEqual(before, expected, command)
+            self.assertEqual(observe(), expected, command)
+
+        def guard(name):
+            return lambda: [one["guard"][name] for one in self.call(GUARD + "ListGuards", {}).get("guards", [])
+                            if name in one["guard"]]
+
+        approve("protect -d production", guard("approvals"), [1])
+        approve(f"revert {RECSYS} --to-version 1", self.gpu, "1")
+        approve(f"edit {RECSYS} -f edited.yaml", self.gpu, "3")
+        approve(f"undo {self.head() - 1}", self.gpu, "1")
+        approve(f"unset {RECSYS} {GPU}", self.gpu, None)
+        approve(f"lock -d production {GPU}", self.gpu, "8")
+        approve(f"unlock -d production {GPU}", self.gpu, None)
+
+    def test_an_editor_of_another_scope_neither_reads_nor_rejects(self):
+        number = self.propose(f"set -d production -p ads {GPU}=4", "admin")
+        for command in ("proposals", "reject", "approve"):
+            self.assertIn("that you may read", self.writ(f"{command} {number}", "engineer", 5))
+        self.assertEqual(self.writ("proposals", "engineer"), "no open proposals\n")
+        self.assertIn("needs the role editor", self.writ(f"reject {number}", "auditor", 6))
+        self.assertEqual(self.head(), int(number))
+        self.writ(f"reject {number}", "admin")
+
     def test_a_locked_map_passes_nothing_into_a_protected_project(self):
         self.writ("set -d production labels.a=1")
         self.writ(f"unset {RECSYS} labels")
@@ -72,6 +107,7 @@ class Approvals(Deployment):
         self.assertIn("1 of 2", self.writ(f"approve {number}", "owner"))
         self.writ(f"approve {number}", "owner", 6)
         self.call("writ.identity.v1.AccessService/RevokeToken", {"name": "owner"})
+        self.assertRegex(self.writ(f"proposals {other}"), "stale: .*owner has no role")
         self.assertIn("owner has no role", self.writ(f"approve {other}", status=3))
         self.assertIn("1 of 2", self.writ(f"approve {number}", "admin"))
         self.assertEqual(self.effective(), {})

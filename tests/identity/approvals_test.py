@@ -73,11 +73,22 @@ class Approvals(Installation):
         number = self.propose("grant editor -d production --machine ci", self.ann)
         self.revoke_token("ci")
         self.issue("ci", "viewer", "staging")
+        self.assertRegex(self.writ("proposals", number), "stale: .*was replaced")
         self.assertIn("was replaced", self.writ("approve", number, token=self.bob, status=3))
         self.writ("approve", self.propose("grant editor -d production --machine ci", self.ann), token=self.bob)
         number = self.propose("grant admin --group friends", self.ann)
         self.writ("revoke", "--all", "--user", "ann@example.com")
+        self.assertRegex(self.writ("proposals", number), "stale: .*has no role")
         self.assertIn("stale", self.writ("approve", number, token=self.bob, status=3))
+
+    def test_a_proposed_token_goes_stale_when_its_name_is_taken(self):
+        self.issue("ci", "viewer", "production", "--propose", "-m", "deploys", token=self.cy)
+        number = self.changes()[-1]["position"]
+        self.assertNotIn("stale", self.writ("proposals", number))
+        self.issue("ci", "viewer", "staging")
+        why = self.writ("proposals", number).partition("\nstale: ")[2]
+        self.assertIn("ci", why)
+        self.assertIn(f"is stale: {why}", self.writ("approve", number, token=self.bob, status=3))
 
     def test_a_restore_suspends_open_proposals(self):
         number = self.propose("grant admin --group friends", self.ann)
