@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string>
 
+#include "events/log/read/history.h"
 #include "schema/text/utf8.h"
 #include "service/api/proto_time.h"
 #include "service/monitoring/request_metrics.h"
@@ -55,12 +56,13 @@ void describe_mirror(const FlyteMirror::Status& status, Position head,
 }  // namespace
 
 FlyteService::FlyteService(const FlyteOptions& options, const ConsumerHost& host)
-    : timeout_(options.timeout), follower_(host.follower) {
+    : timeout_(options.timeout) {
   for (const std::string& path : options.keep_omitted)
     hooks_.keep_omitted.push_back(find_setting(path));
   if (options.database_url.empty()) return;
   const std::string conninfo = with_session_settings(options.database_url);
   pool_.emplace(conninfo, 1, [](Connection&) {});
+  log_pool_.emplace(host.conninfo, 1, [](Connection&) {});
   mirror_.emplace(host, conninfo, options.reconcile_interval);
   hooks_.await_mirror = [this](const RequestContext& context, Position position) {
     await_mirror(context, position);
@@ -94,7 +96,17 @@ flyte::v1::GetMirrorStatusResponse FlyteService::status(const RequestContext& co
   const auto soon = [&] {
     return std::min(context.deadline, MirrorClock::now() + kMirrorStatusTimeout);
   };
-  const Position head = follower_.head();
+  // Not the follower's head, which lags the log and is 0 just after a start.
+  Position head;
+  try {
+    head = log_pool_->read(soon(), [](Connection& log) { return read_head(log).position; });
+  } catch (const std::runtime_error& e) {
+    FlyteMirror::Status unknown = mirror_->status();
+    unknown.health = MirrorHealth::kFailing;
+    unknown.error = std::string("cannot read Writ's database: ") + e.what();
+    describe_mirror(unknown, head, out);
+    return out;
+  }
   FlyteMirror::Status status = mirror_->wait_for(head, timeout_, soon());
   try {
     if (status.error.empty())

@@ -28,9 +28,9 @@ class FlyteService {
   void await_mirror(const RequestContext& context, Position position);
 
   const std::chrono::seconds timeout_;
-  const LogFollower& follower_;
   WriteHooks hooks_;
   std::optional<ConnectionPool> pool_;  // of Flyte's database
+  std::optional<ConnectionPool> log_pool_;
   std::optional<FlyteMirror> mirror_;
 };
 

@@ -58,6 +58,7 @@ class Faults(Installation):
         with self.writ_postgres.outage():
             until(lambda: not node.metric("writ_flyte_leader"))
             self.assertEqual(self.flyte.rows(), rows)
+            self.assertIn("cannot read Writ's database", node.cli("flyte", "status", code=9))
         self.assert_recovers(node)
         rebuild = node.spawn("rebuild", "settings")
         self.random_history(node, 10)
@@ -104,6 +105,7 @@ class Faults(Installation):
             unmirrored.change("big", lock=[GPU])
             self.assertEqual(unmirrored.head() - int(self.flyte.sql("SELECT position FROM writ_mirror")), 50_001)
         node.start()
+        self.assertEqual(node.mirror().get("head"), "50002")
         node.await_mirror()
         self.assertEqual({self.gpu(scope) for scope in scopes}, {"50"})
         self.assertEqual((self.gpu("untouched"), self.gpu("foreign")), ("1", "2"))
