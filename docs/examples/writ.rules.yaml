@@ -19,6 +19,12 @@ groups:
           writ_flyte_foreign_rows > 0 or increase(writ_flyte_repaired_rows_total[1h]) > 0
           or (writ_flyte_trigger_enabled == 0 and writ_flyte_leader == 1)
         for: 5m
+      # Only a rise, and for an hour: an installation may keep rows that it has accepted as inexact.
+      - alert: WritFlyteMirrorInexact
+        expr: >
+          max by (job) (writ_flyte_inexact_rows)
+          > max by (job) (max_over_time(writ_flyte_inexact_rows[1h] offset 1h))
+        for: 5m
       - alert: WritWebhookBehind
         expr: writ_webhook_lag_seconds > 600
       - alert: WritTurnsCallersAway

@@ -82,10 +82,15 @@ class Installation(unittest.TestCase):
         for scope, actual in read.items():
             expected = merge([node.effective(scope)])
             if actual != expected:
-                notes = " ".join(one["message"] for one in node.mirror().get("findings", []) if one["key"] in storage_keys(scope))
+                findings = {one["key"]: one["message"] for one in node.mirror().get("findings", [])}
+                notes = " ".join(findings.get(name, "") for name in storage_keys(scope))
                 for path in VALUES:
                     if "/" not in scope and f"{path} is mirrored as the scope's own lock" in notes:
                         expected[path] = merge([node.effective(f"{scope}/new")])[path]
-                if "labels keeps all inherited entries" in notes and expected["labels"]:
-                    expected["labels"] = actual["labels"] | expected["labels"]
+                # The extra labels are exactly those above the narrowest row.
+                rows = self.flyte.rows()
+                row = next((name for name in reversed(storage_keys(scope)) if name in rows), None)
+                if "labels keeps all inherited entries" in findings.get(row, "") and expected["labels"]:
+                    above = storage_keys(scope)[:storage_keys(scope).index(row)]
+                    expected["labels"] = merge(rows[name] for name in above if name in rows)["labels"] | expected["labels"]
             self.assertEqual(actual, expected, f"scope {scope!r}, WRIT_SEED={self.seed}")

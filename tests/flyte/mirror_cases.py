@@ -1,9 +1,10 @@
 """What Flyte reads while everything works."""
 
 import os
+import time
 
 from installation import Installation
-from writ_node import GPU, SETTINGS, UNSET, key, settings, until
+from writ_node import GPU, SETTINGS, UNSET, key, lifetimes, settings, until
 
 
 class Mirror(Installation):
@@ -32,12 +33,24 @@ class Mirror(Installation):
     def test_an_exception_reaches_flyte_and_expires_there(self):
         node = self.attached()
         node.change("a", {GPU: "8"}, lock=[GPU])
-        node.grant("a/x", {GPU: "32"}, seconds=4)
-        self.assertEqual((self.gpu("a/x"), self.gpu("a/y")), ("32", "8"))
+        for seconds in lifetimes():
+            end = time.monotonic() + seconds
+            node.grant("a/x", {GPU: "32"}, seconds=seconds)
+            node.await_mirror()
+            read = self.gpu("a/x"), self.gpu("a/y")
+            if time.monotonic() < end:
+                break
+        self.assertEqual(read, ("32", "8"))
         until(lambda: self.gpu("a/x") == "8")
-        node.grant("a/x", {GPU: "32"}, seconds=4)
-        node.kill()
-        self.flyte.sql("SELECT pg_sleep(4)")
+        for seconds in lifetimes():
+            end = time.monotonic() + seconds
+            node.grant("a/x", {GPU: "32"}, seconds=seconds)
+            node.await_mirror()
+            node.kill()
+            if time.monotonic() < end:
+                break
+            node.start()
+        time.sleep(seconds)
         self.assertEqual(self.gpu("a/x"), "32")
         node.start()
         until(lambda: self.gpu("a/x") == "8")
@@ -62,6 +75,7 @@ class Mirror(Installation):
         node.change("a/x", {"labels": UNSET})
         self.assertEqual(self.reader.read("a/x"), {GPU: "4", "labels": {"team": "ml", "tier": "1"}})
         self.assertIn("a/x: labels keeps all inherited entries", node.cli("flyte", "status"))
+        until(lambda: node.metric("writ_flyte_inexact_rows") == 2)
         self.assert_agrees(node)
 
     def test_drift_is_repaired_and_reported_but_foreign_rows_are_left_alone(self):

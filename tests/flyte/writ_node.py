@@ -25,6 +25,12 @@ def until(condition, seconds=60):
     return result
 
 
+def lifetimes():
+    """Seconds for something that must not expire before a step has ended. Repeat the step with the next one if it did."""
+    yield from (1, 2, 4, 8, 16, 32)
+    raise AssertionError("every lifetime passed before the step had ended")
+
+
 def settings(values):
     """ProtoJSON from values by path."""
     tree = {}
