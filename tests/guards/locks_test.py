@@ -3,10 +3,12 @@
 import json
 import struct
 import subprocess
+import time
 import urllib.parse
 from concurrent.futures import ThreadPoolExecutor
 
 from deployment import AUDIT, GPU, GUARD, RECSYS, SETTINGS, Deployment, field, gpus, key, main, wait_until
+from writ_node import lifetimes, settings
 
 LOCKED = "production locks it at 8"
 GRANT = f"exception grant {RECSYS} {GPU}=32 -m training"
@@ -173,11 +175,40 @@ class Locks(Deployment):
     def test_expiry_needs_no_event(self):
         self.lock_production()
         self.sql("ALTER TABLE writ.events ADD CHECK (type <> 'guard.expired')")
-        granted = json.loads(self.writ(f"{GRANT} --for 1s -o json"))["position"]
+        for seconds in lifetimes():
+            end = time.monotonic() + seconds
+            granted = json.loads(self.writ(f"{GRANT} --for {seconds}s -o json"))["position"]
+            cached = [self.gpu(), self.gpu()]
+            if time.monotonic() < end:
+                break
+        self.assertEqual(cached, ["32", "32"])
         wait_until(lambda: self.gpu() == "8")
         self.assertEqual(self.head(), int(granted))
         self.assertIn("exception until", self.writ(f"get {RECSYS} --at {granted}"))
         self.assertEqual(self.writ("exception list"), "no exceptions\n")
+
+    def test_257_exceptions_that_end_together_each_get_an_event(self):
+        self.lock_production()
+        grant = {"values": gpus(32), "duration": "1s"}
+        self.call(GUARD + "ApplyChanges", {"changes": [{"key": key(f"production/p{i}"), "grant": grant} for i in range(257)]})
+        expired = "SELECT count(*), count(DISTINCT stream) FROM writ.events WHERE type = 'guard.expired'"
+        wait_until(lambda: self.sql(expired).endswith("|257"))
+        self.assertEqual(self.sql(expired), "257|257")
+
+    def test_large_guards_and_values_are_paged_by_bytes(self):
+        self.writ("set -d production environment_variables.A=a")
+        self.writ("lock -d production environment_variables.A")
+        keys = [key(f"production/p{i}") for i in range(7)]  # the sixth fills a page of 1 MiB
+        grant = {"values": settings({"environment_variables": {"A": "x" * 200_000}}), "duration": "3600s"}
+        self.call(GUARD + "ApplyChanges", {"changes": [{"key": one, "grant": grant} for one in keys]})
+        first = self.call(GUARD + "ListGuards", {})
+        last = self.call(GUARD + "ListGuards", {"cursor": first["nextCursor"]})
+        self.assertEqual([[one["key"] for one in page["guards"]] for page in (first, last)],
+                         [[key("production"), *keys[:6]], keys[6:]])
+        self.assertNotIn("nextCursor", last)
+        self.assertEqual(self.writ("exception list").count("production/p"), 7)
+        resolved = self.call(GUARD + "Resolve", {"queries": [{"key": one} for one in keys]})["scopes"]
+        self.assertEqual(len(resolved), 3)  # each has the value twice: in effect, and in its exception
 
     def test_a_cache_miss_reads_the_tables_and_a_decision_reads_the_log(self):
         self.writ(f"set {RECSYS} {GPU}=32")

@@ -9,10 +9,12 @@ const GPU = 'setting/task_resource.max.gpu?scope=production';
 const errors = [];
 
 async function as(who, path) {
-  const prepare = (page) => page.on('pageerror', (error) => errors.push(error))
-      .addInitScript((token) => sessionStorage.setItem('writ-token', token), tokens[who]);
+  const prepare = (page) => {
+    page.setDefaultTimeout(30_000);
+    page.on('pageerror', (error) => errors.push(error));
+    return page.addInitScript((token) => sessionStorage.setItem('writ-token', token), tokens[who]);
+  };
   const {page} = await open(path, {prepare, viewport: {width: 1100, height: 720}});
-  page.setDefaultTimeout(30_000);
   return page;
 }
 const press = (page, name) => page.getByRole('button', {name, exact: true}).click();
@@ -98,6 +100,30 @@ const ACTS = {
     await admin.getByLabel('Emergency').check();
     await confirm(admin, 'Outage', 'Apply now');
     await see(admin, 'Outage');
+  },
+
+  async lift() {
+    const admin = await as('admin', link);
+    const stale = admin.locator('.card', {has: admin.getByRole('heading', {name: 'It can no longer be applied'})});
+    await see(stale, 'root changed');
+    await see(stale, 'moved-meanwhile');
+    await checkThemes(admin, 'guard_stale');
+    await admin.getByRole('button', {name: 'Reject'}).waitFor();
+    assert.equal(await admin.getByRole('button', {name: 'Approve'}).count(), 0);
+
+    const project = await as('admin', `${GPU}/recsys`);
+    await press(project, 'Ask for an exception');
+    await project.getByRole('dialog').getByLabel('task_resource.max.gpu').fill('24');
+    await see(project.getByRole('dialog'), '8 → 24');
+    await confirm(project, 'Typed', 'Save');
+    await press(project, 'Revoke the exception');
+    await see(project.getByRole('dialog'), '24 → 8');
+    await confirm(project, 'Done', 'Save');
+
+    const domain = await as('admin', GPU);
+    await press(domain, 'Unlock');
+    await confirm(domain, 'No budget', 'Save');
+    await domain.getByRole('button', {name: 'Lock', exact: true}).waitFor();
   },
 };
 

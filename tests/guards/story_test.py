@@ -10,7 +10,7 @@ import tempfile
 from pathlib import Path
 
 import runtimes
-from deployment import GPU, RECSYS, Deployment, main, wait_until
+from deployment import AUDIT, GPU, RECSYS, Deployment, main, wait_until
 from flyte_database import FlyteDatabase, Postgres
 from receiver import Receiver
 
@@ -58,6 +58,16 @@ class Story(Deployment):
         self.server.__exit__()
         self.assertRegex(self.writ(f"verify-proof proof --key {verifier}"),
                          rf"(?s)Ranking model.*proposer +engineer\napprovers +admin\n.*\+ exception {GPU}: 32 until .*verified")
+
+    def test_a_stale_proposal_a_typed_exception_its_revocation_and_an_unlock(self):
+        self.lock_production()
+        stale = json.loads(self.writ(f"set {RECSYS} {GPU}=4 --propose -m fewer -o json", "engineer"))["proposal"]
+        self.writ(f"set {RECSYS} labels.note=moved-meanwhile")
+        self.browse("lift", f"proposals/{stale}")
+        changes = self.call(AUDIT + "ListChanges", {"oldestFirst": True})["changes"][-3:]
+        self.assertEqual([one["reason"] for one in changes], ["Typed", "Done", "No budget"])
+        for change, shown in zip(changes, (f"+ exception {GPU}: 24", f"- exception {GPU}: 24", f"- lock {GPU}"), strict=True):
+            self.assertIn(shown, self.writ(f"show {change['position']}"))
 
 
 if __name__ == "__main__":

@@ -95,16 +95,22 @@ class Sync(Deployment):
             self.write(f"git/d/p{i}.yaml", f"{GPU}: 32\n")
         self.assertIn("at most 1000", self.writ("sync git", status=3))
         (self.folder / "git/d/p1000.yaml").unlink()
-        # Holds the append halfway through its rows.
+        # Holds the append halfway through its rows, for as long as the gate's session has the lock.
         self.sql("""CREATE FUNCTION public.stall() RETURNS trigger LANGUAGE plpgsql
-                    AS 'BEGIN PERFORM pg_sleep(2); RETURN NEW; END';
+                    AS 'BEGIN PERFORM pg_advisory_xact_lock(500); RETURN NEW; END';
                     CREATE TRIGGER stall BEFORE INSERT ON writ.events FOR EACH ROW WHEN (NEW.position = 500)
                     EXECUTE FUNCTION public.stall()""")
-        with subprocess.Popen([self.program, "sync", self.folder / "git"], env=self.environment("root"),
-                              stdout=subprocess.DEVNULL) as sync:
-            wait_until(lambda: self.sql("SELECT pid FROM pg_stat_activity WHERE wait_event = 'PgSleep'"))
-            sync.kill()
-            self.server.restart()
+        with subprocess.Popen(["psql", "-XAtq", self.server.conninfo()], stdin=subprocess.PIPE, stdout=subprocess.PIPE) as gate:
+            gate.stdin.write(b"SELECT pg_advisory_lock(500);\n")
+            gate.stdin.flush()
+            gate.stdout.readline()
+            with subprocess.Popen([self.program, "sync", self.folder / "git"], env=self.environment("root"),
+                                  stdout=subprocess.DEVNULL) as sync:
+                wait_until(lambda: self.sql("SELECT pid FROM pg_locks WHERE objid = 500 AND NOT granted"))
+                sync.kill()
+                self.server._process.kill()  # restart() alone would wait for a server that the gate blocks
+                self.server._process.wait()
+        self.server.restart()
         self.sql("DROP TRIGGER stall ON writ.events")
         self.assertIn((self.head(), self.sql("SELECT count(*) FROM writ.settings")), [(0, "0"), (1000, "1000")])
         self.writ("sync git")

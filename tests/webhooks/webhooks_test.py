@@ -112,14 +112,16 @@ class Webhooks(unittest.TestCase):
         killed = threading.Event()
         self.receiver.respond = lambda one: (500, {}) if one.json["data"]["position"] == 100 and killed.wait(60) else (200, {})
         first.start()
-        until(lambda: len(self.receiver.attempts) >= 100)
+        until(lambda: any(one.json["data"]["position"] == 100 for one in list(self.receiver.attempts)))
         second = self.serve()
         first.kill()
         self.receiver.respond = lambda _: (200, {})
         killed.set()
         first.start()
-        self.receiver.wait_for(257)
-        self.assertEqual(positions(self.receiver), list(range(1, 258)))
+        until(lambda: 257 in positions(self.receiver))
+        # Delivery is at least once: after deduplication by id, as the guide asks, each event is there once and in order.
+        by_id = {one.headers["webhook-id"]: one.json["data"]["position"] for one in list(self.receiver.deliveries)}
+        self.assertEqual(list(by_id.values()), list(range(1, 258)))
         with POSTGRES.outage():
             until(lambda: second.metric(FAILURES))
         until(second.is_ready)
@@ -127,11 +129,10 @@ class Webhooks(unittest.TestCase):
         until(lambda: positions(self.receiver)[-1] == 258 and not first.metric(LAG) and not second.metric(LAG))
 
     def test_failures_are_retried_with_backoff_and_redirects_are_not_followed(self):
-        elsewhere, over = self.enterContext(Receiver()), threading.Event()
-        self.addCleanup(over.set)
-        script = iter([(429, {"Retry-After": "1"}), (307, {"Location": elsewhere.url}), (400, {}), None, (200, {}), (200, {})])
-        self.receiver.respond = lambda _: next(script) or (over.wait() and (500, {}))
-        node = self.serve(self.receiver.entry(timeout="3s"))
+        elsewhere = self.enterContext(Receiver())
+        script = iter([(429, {"Retry-After": "1"}), (307, {"Location": elsewhere.url}), (400, {}), (500, {})])
+        self.receiver.respond = lambda _: next(script, (200, {}))
+        node = self.serve(self.receiver.entry(timeout="20s"))
         node.change("a", {GPU: "1"})
         node.change("a", {GPU: "2"})
         self.receiver.wait_for(2)
@@ -142,6 +143,16 @@ class Webhooks(unittest.TestCase):
         self.assertEqual(attempts[0].headers["webhook-id"], attempts[4].headers["webhook-id"])
         self.assertLess(attempts[0].headers["webhook-timestamp"], attempts[4].headers["webhook-timestamp"])
         self.assertEqual((elsewhere.attempts, node.metric(FAILURES)), ([], 4))
+
+    def test_an_attempt_that_times_out_is_repeated(self):
+        over, first = threading.Event(), iter([True])
+        self.addCleanup(over.set)
+        self.receiver.respond = lambda _: (500, {}) if next(first, False) and over.wait() else (200, {})
+        node = self.serve(self.receiver.entry(timeout="1s"))
+        node.change("a", {GPU: "1"})
+        delivery = self.receiver.wait_for(1)[0]
+        self.assertEqual(delivery.headers["webhook-id"], self.receiver.attempts[0].headers["webhook-id"])
+        self.assertGreaterEqual(node.metric(FAILURES), 1)
 
     def test_https_needs_a_trusted_certificate(self):
         certificate, private = self.file.with_name("cert"), self.file.with_name("key")
