@@ -29,6 +29,7 @@ class Handover(Installation):
         self.assertEqual(node.head(), 0)
         self.assertIn("imported 4 scope(s); 0 already in Writ; effective values match", node.cli(*IMPORT))
         self.assertIn("move (imported from Flyte: version 7, updated 2026-03-04T05:06:07Z)", node.cli("log"))
+        node.await_mirror()
         node.change("a", {GPU: "6"})
         self.assertEqual((node.warnings, self.gpu("a/x")), ("", "6"))
         for statement in ("UPDATE settings SET version = 9", "DELETE FROM settings", "TRUNCATE settings",
@@ -113,7 +114,10 @@ class Handover(Installation):
                 process.kill()
         until(lambda: node.head() == 20)
         self.assertIn("has not finished", node.cli("flyte", "status", code=9))
-        self.assertIn("imported 13 scope(s); 20 already", node.cli(*IMPORT))
+        output = node.cli(*IMPORT)
+        self.assertIn("imported 13 scope(s); 20 already", output)
+        self.assertEqual(re.findall(r"writ: ([a-z ]+): 33 of 33 rows", output), ["check", "check again", "import", "compare"])
+        self.assertIn("writ: import: 1 of 33 rows\n", output)
         node.await_mirror()
         self.assertEqual((node.head(), self.flyte.rows()), (33, rows))
 
@@ -123,6 +127,7 @@ class Handover(Installation):
         node.change("a", {GPU: "8"}, lock=[GPU])
         node.cli("flyte", "detach")
         self.assertIn("2 already in Writ; effective values match", node.cli(*IMPORT))
+        node.await_mirror()
         node.grant("a/x", {GPU: "32"})
         node.grant("a/y", {GPU: "32"})
         self.flyte.put({"v1::a:": {}}, lift_trigger=True)
@@ -135,12 +140,20 @@ class Handover(Installation):
         self.assertEqual(self.gpu("b"), "5")
         self.assertIn("nothing to detach", node.cli("flyte", "detach"))
         node.cli(*IMPORT, "--prefer-writ")
+        node.await_mirror()
         self.assertEqual((self.gpu("b"), self.gpu("a/x")), ("1", "32"))
 
         node.stop()
-        self.assertIn("--force", node.cli("flyte", "detach", code=7))
+        self.assertIn("--force", node.cli("flyte", "detach", "--timeout", "1", code=7))
         self.assertRaisesRegex(RuntimeError, "managed by Writ", self.flyte.put, ROWS)
         node.cli("flyte", "detach", "--force")
+        self.assert_no_trace()
+
+    def test_detach_outwaits_the_lease_of_a_hung_server(self):
+        hung, standby = self.attached(), self.serve()
+        standby.await_mirror()
+        with hung.frozen():
+            self.assertIn("current, writable and without exceptions", standby.cli("flyte", "detach"))
         self.assert_no_trace()
 
     def test_the_wrong_database_role_or_installation_is_refused(self):

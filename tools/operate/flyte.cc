@@ -17,10 +17,12 @@
 namespace writ {
 namespace {
 
-constexpr std::chrono::seconds kDetachPickup{5};  // for a server to begin the last rewrite
+// For a server to begin the last rewrite. It may first have to outwait a hung one's 10 s lease.
+constexpr int kDetachPickupSeconds = 30;
 
 struct FlyteCommand : FlyteImportOptions {
   bool force = false;
+  int pickup_seconds = kDetachPickupSeconds;
   std::function<int(const FlyteCommand&)> run = {};
 };
 
@@ -60,11 +62,11 @@ int show_mirror_status(const FlyteCommand& options) {
 }
 
 /// Asks the server with the lease for a last rewrite. Withdraws the request if none takes it.
-void await_last_rewrite(FlyteHandover& handover) {
+void await_last_rewrite(FlyteHandover& handover, std::chrono::seconds timeout) {
   // In this order, because a server may move from the first phase to the second meanwhile.
   if (!handover.change_phase(kMirrorImported, kMirrorDetaching))
     handover.change_phase(kMirrorActive, kMirrorDetaching);
-  const auto deadline = std::chrono::steady_clock::now() + kDetachPickup;
+  const auto deadline = std::chrono::steady_clock::now() + timeout;
   while (handover.state().phase == kMirrorDetaching && std::chrono::steady_clock::now() < deadline)
     std::this_thread::sleep_for(std::chrono::milliseconds(50));
   if (handover.change_phase(kMirrorDetaching, kMirrorImported))
@@ -76,7 +78,8 @@ void await_last_rewrite(FlyteHandover& handover) {
 int detach_flyte(const FlyteCommand& options) {
   FlyteHandover handover(options.database_url);
   const std::string phase = handover.state().phase;
-  if (!phase.empty() && !options.force) await_last_rewrite(handover);
+  if (!phase.empty() && !options.force)
+    await_last_rewrite(handover, std::chrono::seconds(options.pickup_seconds));
   handover.release();
   if (phase.empty())
     std::cout << "nothing to detach: Flyte's table is not managed by Writ\n";
@@ -151,6 +154,12 @@ void add_flyte_command(CommandSet& commands) {
       add("detach", "Hand the table back to Flyte: current, writable and without exceptions",
           detach_flyte);
   add_database(detach);
+  detach
+      .add_option("--timeout", options->pickup_seconds,
+                  "How long to wait for a server to begin making the table current")
+      ->type_name("SECONDS")
+      ->transform(must_be_seconds(1, 3600))
+      ->capture_default_str();
   detach.add_flag("--force", options->force,
                   "Do not wait for a server; the rows stay as they are, including exceptions");
 }
