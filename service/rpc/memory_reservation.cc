@@ -3,6 +3,7 @@
 #include <malloc.h>
 
 #include <algorithm>
+#include <atomic>
 
 #include "service/rpc/error.h"
 
@@ -19,8 +20,12 @@ MemoryReservation::MemoryReservation(const RequestContext* context)
       budget_(context == nullptr || context->http == nullptr ? nullptr : context->http->memory) {}
 
 MemoryReservation::~MemoryReservation() {
-  // Otherwise each of malloc's arenas keeps the many small blocks of a parsed object.
-  if (share_.bytes() >= kTrimAfterBytes) malloc_trim(0);
+  // Otherwise each of malloc's arenas keeps the many small blocks of a parsed object. Counted for
+  // the process, as the heap is: many small reservations leave as much behind as a large one.
+  static std::atomic<std::size_t> untrimmed_bytes = 0;
+  if (share_.bytes() == 0 || (untrimmed_bytes += share_.bytes()) < kTrimAfterBytes) return;
+  untrimmed_bytes = 0;
+  malloc_trim(0);
 }
 
 void MemoryReservation::grow_to(std::size_t bytes) {
