@@ -20,7 +20,7 @@ namespace writ {
 
 struct DirectoryOptions {
   std::string conninfo;
-  /// How long to go on without the database; at least a second applies.
+  /// How long to go on without the database; at least 750 ms apply.
   std::chrono::milliseconds max_staleness{0};
   /// Whether the log is known to end at this position without asking the database.
   std::function<bool(Position)> is_head;
