@@ -59,12 +59,6 @@ std::shared_ptr<const StoredGuard> ParsedRows::parse_guard(const std::string& st
   return stored;
 }
 
-void ParsedRows::keep(const std::string& key, const std::string& text,
-                      std::shared_ptr<const StoredSettings> stored) {
-  finish(*stored);
-  keep(key, {text, std::move(stored)});
-}
-
 void ParsedRows::forget() {
   const std::scoped_lock lock(mutex_);
   kept_.clear();

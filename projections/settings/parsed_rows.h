@@ -38,9 +38,6 @@ class ParsedRows {
   /// The same for a guard, by its stream.
   std::shared_ptr<const StoredGuard> parse_guard(const std::string& stream, std::int64_t version,
                                                  const std::string& text);
-  /// Stores the result as if `text` had been parsed: `stored` must be its content.
-  void keep(const std::string& key, const std::string& text,
-            std::shared_ptr<const StoredSettings> stored);
   void forget();
 
  private:

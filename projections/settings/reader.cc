@@ -3,6 +3,7 @@
 #include <set>
 #include <unordered_map>
 
+#include "events/log/cache/stale_reads.h"
 #include "projections/settings/guards.h"
 #include "projections/settings/table.h"
 #include "schema/json/protojson.h"
@@ -99,11 +100,12 @@ std::optional<LogState::Found> MemoryReader::cached(
     streams.push_back(stream_of(key));
     streams.push_back(guard_stream_of(key));
   }
-  if (const std::vector<std::string> missing = state_->missing(streams); !missing.empty()) {
-    warmer_.warm(missing);
-    return std::nullopt;
-  }
-  return reader_.read(streams, deadline);
+  auto found = reader_.read_cached(streams, deadline);
+  if (found) return found;
+  // What was served must be in the cache by then, or an outage right afterwards would find nothing.
+  if (StaleReads::current() != nullptr) return reader_.read(streams, deadline);
+  warmer_.warm(state_->missing(streams));
+  return std::nullopt;
 }
 
 SettingsReader::Found MemoryReader::parse_all(const std::vector<std::string>& keys,
@@ -120,9 +122,9 @@ SettingsReader::Found MemoryReader::parse_all(const std::vector<std::string>& ke
   return found;
 }
 
-std::shared_ptr<const StoredSettings> MemoryReader::recall(const std::string& key) {
+Latest MemoryReader::recall(const std::string& key) {
   const auto known = state_->find({stream_of(key)});
-  return known ? parse(*parsed_events(), key, known->latest.front()) : nullptr;
+  return known ? known->latest.front() : nullptr;
 }
 
 struct TableReader::Question : SharedQueries::Question {

@@ -48,9 +48,7 @@ class SettingsReader {
 
   /// What this process knows of a key without asking the database: perhaps not the newest. Null
   /// when it knows nothing.
-  virtual std::shared_ptr<const StoredSettings> recall(const std::string& /*key*/) {
-    return nullptr;
-  }
+  virtual Latest recall(const std::string& /*key*/) { return nullptr; }
   /// The parsed payloads of events, which write decisions share.
   const std::shared_ptr<ParsedRows>& parsed_events() const { return parsed_events_; }
 
@@ -83,7 +81,7 @@ class TableReader final : public SettingsReader {
 };
 
 /// Reads from the cache of the log. A miss is one query on the table `settings`, and warms the
-/// cache.
+/// cache in the background. Under StaleReads, a miss loads from the log instead.
 class MemoryReader final : public SettingsReader {
  public:
   /// `pool` and `queries` are as for TableReader. `encoded_bytes` bounds the cache of `encoded`.
@@ -99,7 +97,7 @@ class MemoryReader final : public SettingsReader {
               std::chrono::steady_clock::time_point deadline) override;
   EncodedSettings encoded(const ScopeKey& key, bool json,
                           std::chrono::steady_clock::time_point deadline) override;
-  std::shared_ptr<const StoredSettings> recall(const std::string& key) override;
+  Latest recall(const std::string& key) override;
   void forget() override;
 
  private:

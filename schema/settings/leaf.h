@@ -52,7 +52,7 @@ struct Leaf {
 void for_each_leaf(const google::protobuf::Message& settings,
                    const std::function<void(const Leaf&)>& visit);
 
-/// One walk of a tree, for validation, pruning and comparison to share.
+/// One walk of a tree, for validation and pruning to share.
 struct LeafList {
   explicit LeafList(const google::protobuf::Message& settings);
 

@@ -180,16 +180,10 @@ void add_changed_entries(const std::string& path, const Entries& before, const E
 }  // namespace
 
 std::vector<std::string> changed_paths(const fs::Settings& before, const fs::Settings& after) {
-  return changed_paths(before, LeafList(after));
-}
-
-std::vector<std::string> changed_paths(const fs::Settings& before, const LeafList& after) {
   std::vector<std::string> paths;
-  auto next = after.leaves.begin();  // in the order of all_settings
   for (const Setting& setting : all_settings()) {
     const pb::Message* const old_leaf = setting.find_in(before);
-    const pb::Message* const new_leaf =
-        next != after.leaves.end() && next->path == setting.path ? (next++)->message : nullptr;
+    const pb::Message* const new_leaf = setting.find_in(after);
     if (old_leaf == nullptr && new_leaf == nullptr) continue;
     const auto state_of = [&](const pb::Message* leaf) {
       return leaf == nullptr ? SETTING_STATE_INHERIT : leaf_state(*leaf, setting.shape);

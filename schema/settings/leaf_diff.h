@@ -39,8 +39,6 @@ std::vector<audit::v1::LeafChange> diff_settings(const flyteidl2::settings::Sett
 /// index of changes stores. Ten times as fast.
 std::vector<std::string> changed_paths(const flyteidl2::settings::Settings& before,
                                        const flyteidl2::settings::Settings& after);
-std::vector<std::string> changed_paths(const flyteidl2::settings::Settings& before,
-                                       const LeafList& after);
 
 /// The path of the leaf that `path` is, or of the map that it is an entry of.
 std::string_view leaf_of_path(std::string_view path);

@@ -138,8 +138,8 @@ ChangeSet to_change_set(ScopeChanges changes) {
       SettingsCommand command{
           SettingsCommand::Kind::kReplace, scope_key(change.key()), write_json(change.settings()),
           change.has_version() ? expected_version(change.version()) : kAnyVersion};
-      command.content = std::make_shared<const StoredSettings>(
-          StoredSettings{std::move(*change.mutable_settings()), 0});
+      command.content = std::make_shared<const flyteidl2::settings::Settings>(
+          std::move(*change.mutable_settings()));
       set.records.push_back(std::move(command));
       change.clear_settings();
     }

@@ -9,6 +9,7 @@
 
 #include "events/event.h"
 #include "projections/settings/chain_cache.h"
+#include "projections/settings/history.h"
 #include "schema/settings/scope.h"
 #include "service/rpc/caller.h"
 #include "writ/identity/v1/access.pb.h"
@@ -33,8 +34,14 @@ struct SettingsCommand {
   /// The paths that change compared to version `expected`, if the caller could compute them. Only
   /// then is it known that no settings of a newer program must be kept.
   std::optional<std::vector<std::string>> changed_paths = {};
-  /// The parsed payload, if the caller has it.
-  std::shared_ptr<const StoredSettings> content = {};
+  /// The parsed payload, if the caller has it. It may be borrowed from the request, so nothing may
+  /// read it once the command is answered.
+  std::shared_ptr<const flyteidl2::settings::Settings> content = {};
+
+  std::shared_ptr<const flyteidl2::settings::Settings> parsed() const {
+    if (content) return content;
+    return std::make_shared<const flyteidl2::settings::Settings>(settings_of(payload, {}));
+  }
 };
 
 /// The body of every command that changes settings or guards. Each list names a scope at most once.

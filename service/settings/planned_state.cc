@@ -27,8 +27,11 @@ std::shared_ptr<const StoredGuard> PlannedState::guard_before(const ScopeKey& ke
 
 std::shared_ptr<const StoredSettings> PlannedState::record_after(const ScopeKey& key) {
   const auto found = changes_.find(key.storage_key());
-  if (found == changes_.end() || !found->second.after.record) return record_before(key);
-  return found->second.after.record;
+  if (found == changes_.end() || !found->second.content) return record_before(key);
+  auto& record = found->second.after.record;
+  if (!record)
+    record = std::make_shared<const StoredSettings>(StoredSettings{*found->second.content, 0});
+  return record;
 }
 
 std::shared_ptr<const StoredGuard> PlannedState::guard_after(const ScopeKey& key) {

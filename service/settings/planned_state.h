@@ -20,7 +20,9 @@ class PlannedState {
   /// What the set does to one scope.
   struct Changed {
     ScopeKey key;
-    ScopeState after;                                 ///< Null for a part that stays.
+    /// The new record, if it changes. Few writes need the copy that `record_after` makes of it.
+    std::shared_ptr<const flyteidl2::settings::Settings> content;
+    ScopeState after;                                 ///< The new guard, if any, and that copy.
     std::vector<std::string> paths;                   ///< Of the record.
     std::vector<audit::v1::LeafChange> guard_leaves;  ///< Of the guard.
     bool moves_limits = false;  ///< It changes a lock or a locked value, or grants an exception.

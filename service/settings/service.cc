@@ -4,7 +4,7 @@
 #include "schema/json/stable_bytes.h"
 #include "schema/json/unknown_fields.h"
 #include "schema/settings/leaf.h"
-#include "schema/settings/leaf_diff.h"
+#include "schema/settings/payload_diff.h"
 #include "schema/settings/prune.h"
 #include "schema/settings/scope.h"
 #include "schema/settings/validate.h"
@@ -33,30 +33,23 @@ std::vector<std::string> storage_keys(const std::vector<ScopeKey>& levels) {
 /// else waits for it.
 std::optional<std::vector<std::string>> changed_from(SettingsReader& reader, const ScopeKey& key,
                                                      StreamVersion expected,
-                                                     const LeafList& after) {
-  if (expected.value == 0) return changed_paths({}, after);
-  const auto before = reader.recall(key.storage_key());
-  if (!before || before->version != expected.value || before->has_newer) return std::nullopt;
-  return changed_paths(before->settings, after);
+                                                     const std::string& payload) {
+  if (expected.value == 0) return changed_payload_paths("{}", payload);
+  const Latest before = reader.recall(key.storage_key());
+  if (!before || before->version != expected) return std::nullopt;
+  return changed_payload_paths(before->payload, payload);
 }
 
-/// What a validated write stores. `exact`: it has nothing to prune and no unknown fields.
+/// What a validated write stores.
 template <typename Request>
-SettingsRecord wanted_record(const RequestContext& context, const Request& request,
-                             bool exact = false) {
+SettingsRecord wanted_record(const RequestContext& context, const Request& request) {
+  // This server cannot store a newer client's setting; it must not be lost silently.
+  const std::vector<std::string> unknown = unknown_fields(request);
+  for (const std::string& field : unknown) context.warn_ignored(field);
   SettingsRecord record;
   *record.mutable_key() = request.key();
-  context.set_log_key(scope_key(request.key()).storage_key());
-  if (exact) {
-    *record.mutable_settings() = request.settings();
-  } else {
-    // This server cannot store a newer client's setting; it must not be lost silently.
-    const std::vector<std::string> unknown = unknown_fields(request);
-    for (const std::string& field : unknown) context.warn_ignored(field);
-    *record.mutable_settings() = settings_to_store(context, request.settings(), "settings");
-    if (!unknown.empty()) record.mutable_settings()->DiscardUnknownFields();
-  }
-  check_ignored(context);
+  *record.mutable_settings() = settings_to_store(context, request.settings(), "settings");
+  if (!unknown.empty()) record.mutable_settings()->DiscardUnknownFields();
   return record;
 }
 
@@ -67,36 +60,32 @@ std::string write(Sequencer& sequencer, SettingsReader& reader, const RequestCon
                   StreamVersion expected) {
   const auto kind =
       expected.value == 0 ? SettingsCommand::Kind::kCreate : SettingsCommand::Kind::kUpdate;
-  // Usually a request is stored as it is, and the one walk in `sent` serves every step.
-  const bool exact = is_pruned(sent) &&
-                     (codec == Codec::kJson || unknown_fields(request).empty()) &&
-                     (context.write_hooks == nullptr || context.write_hooks->keep_omitted.empty());
-  SettingsRecord record = wanted_record(context, request, exact);
   const ScopeKey key = scope_key(request.key());
+  context.set_log_key(key.storage_key());
+  // Usually a request is stored as it is, and never leaves its arena.
+  std::optional<SettingsRecord> edited;
+  if (!is_pruned(sent) || (codec != Codec::kJson && !unknown_fields(request).empty()) ||
+      (context.write_hooks != nullptr && !context.write_hooks->keep_omitted.empty()))
+    edited = wanted_record(context, request);
+  check_ignored(context);
+  const flyteidl2::settings::Settings& settings = edited ? edited->settings() : request.settings();
   std::string print;
   if (!context.idempotency_key.empty())
     print = command_fingerprint(
         kind == SettingsCommand::Kind::kCreate ? "CreateSettings" : "UpdateSettings", key, expected,
-        stable_bytes(record.settings()));
-  keep_omitted_settings(context, reader, request.settings(), expected, &record);
-  SettingsCommand command{kind, key, write_json(record.settings()), expected};
-  command.changed_paths = exact ? changed_from(reader, key, expected, sent)
-                                : changed_from(reader, key, expected, LeafList(record.settings()));
-  const std::string text = command.payload;
-  // No record has the largest version, so that write fails.
-  const auto next = static_cast<std::int64_t>(static_cast<std::uint64_t>(expected.value) + 1);
-  const auto content = std::make_shared<const StoredSettings>(
-      StoredSettings{std::move(*record.mutable_settings()), next});
-  command.content = content;
+        stable_bytes(settings));
+  if (edited) keep_omitted_settings(context, reader, request.settings(), expected, &*edited);
+  const std::string payload = write_json(settings);
+  SettingsCommand command{kind, key, payload, expected};
+  command.changed_paths = changed_from(reader, key, expected, payload);
+  command.content = {std::shared_ptr<void>(), &settings};
   ChangeSet set;
   set.records.push_back(std::move(command));
   set.parsed = reader.parsed_events();
   const Accepted accepted = submit_changes(sequencer, context, std::move(set), std::move(print));
-  const std::int64_t version = accepted.events.back().version.value;
-  if (!accepted.replayed) reader.parsed_events()->keep(key.storage_key(), text, content);
   return record_response(codec, request.key(),
-                         codec == Codec::kJson ? text : stable_bytes(content->settings),
-                         static_cast<std::uint64_t>(version));
+                         codec == Codec::kJson ? payload : stable_bytes(settings),
+                         static_cast<std::uint64_t>(accepted.events.back().version.value));
 }
 
 template <typename Request>
@@ -174,8 +163,10 @@ settings::v1::PreviewChangeResponse SettingsService::preview_change(
     const RequestContext& context, const settings::v1::PreviewChangeRequest& request) {
   const LeafList sent(request.settings());
   refuse(validate_write(request, sent));
-  const SettingsRecord record = wanted_record(context, request);
   const ScopeKey key = scope_key(request.key());
+  context.set_log_key(key.storage_key());
+  const SettingsRecord record = wanted_record(context, request);
+  check_ignored(context);
   // Read this first: if the check then finds the expected version, this is that version.
   const auto chain = reader_.chain(key, context.deadline).chain;
   const auto kind =

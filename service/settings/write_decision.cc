@@ -21,7 +21,9 @@ namespace writ {
 namespace {
 
 constexpr std::size_t kMaxGuardBytes = 256 << 10;
-constexpr std::size_t kMaxChangedPaths = 250'000;
+// These two keep a set of many scopes from holding the log for a second.
+constexpr std::size_t kMaxChangedPaths = 30'000;
+constexpr std::size_t kMaxStoredBytes = 16 << 20;
 constexpr std::size_t kMaxDiffBytes = 16 << 20;
 
 std::shared_ptr<settings::v1::VersionConflict> conflict_with(const StreamState& current) {
@@ -79,6 +81,20 @@ class ChangePlanner {
     check_for_mirror(set_.hooks, changed.key, state_);
   }
 
+  /// Counts changed values and what the scopes hold now. A single change is never refused, so any
+  /// stored record can still be replaced.
+  void count_work(std::size_t paths, const Latest& stored) {
+    paths_ += paths;
+    if (stored) stored_bytes_ += stored->payload.size();
+    if (set_.records.size() + set_.guards.size() == 1) return;
+    if (paths_ > kMaxChangedPaths)
+      throw ConnectError(Code::kInvalidArgument,
+                         "a change set may change at most 30000 values; split it");
+    if (stored_bytes_ > kMaxStoredBytes)
+      throw ConnectError(Code::kInvalidArgument,
+                         "the scopes of a change set may hold at most 16 MiB now; split it");
+  }
+
   /// A viewer can make a dry run, but may not read who changed the scope, or when.
   [[noreturn]] void refuse_moved(const ScopeKey& key, const std::string& part,
                                  const StreamState& current, const std::string& base) const {
@@ -114,6 +130,7 @@ class ChangePlanner {
     NewEvent event{settings_stream(key), "", command.payload, command.detail,
                    command.changed_paths};
     const Latest current = reader_.latest(event.stream);
+    count_work(0, current);
     const bool replaces = command.kind == SettingsCommand::Kind::kReplace;
     if (replaces)
       check_version(key, "settings", current, command.expected);
@@ -122,14 +139,11 @@ class ChangePlanner {
     if (command.copied_from && is_erased(*command.copied_from, reader_))
       throw ConnectError(Code::kFailedPrecondition,
                          "the version to revert to was just erased: " + key.storage_key());
-    auto content = command.content;
-    if (!content)
-      content = std::make_shared<const StoredSettings>(
-          StoredSettings{settings_of(command.payload, {}), 0});
+    auto content = command.parsed();
     bool is_corrupt = false;
     if (!event.changed_paths) {
       const auto before = record_or_empty(state_, key, &is_corrupt);
-      event.changed_paths = changed_paths(before->settings, content->settings);
+      event.changed_paths = changed_paths(before->settings, *content);
       // A revert restores everything that was there.
       if (before->has_newer && !command.copied_from)
         event.payload = keep_newer_settings(current->payload, command.payload);
@@ -137,16 +151,13 @@ class ChangePlanner {
     if (replaces && event.changed_paths->empty() && !is_corrupt) return;
     check_base(key, "settings", current);
     PlannedState::Changed& changed = state_.change(key);
-    changed.after.record = std::move(content);
+    changed.content = std::move(content);
     changed.paths = *event.changed_paths;
     if (is_corrupt) {
       for (const Setting& setting : all_settings()) changed.paths.push_back(setting.path);
       event.changed_paths.reset();
     }
-    paths_ += changed.paths.size();
-    if (paths_ > kMaxChangedPaths)
-      throw ConnectError(Code::kInvalidArgument,
-                         "a change set may change at most 250000 values; split it");
+    count_work(changed.paths.size(), nullptr);
     event.type = current ? kSettingsUpdated : kSettingsCreated;
     plan_.events.push_back(std::move(event));
   }
@@ -155,6 +166,8 @@ class ChangePlanner {
     const ScopeKey key = scope_key(change.key());
     const Latest record = reader_.latest(settings_stream(key));
     const Latest current = reader_.latest(guard_stream(key));
+    count_work(0, record);
+    count_work(0, current);
     if (change.has_version())
       check_version(key, "settings", record, expected_version(change.version()));
     if (change.has_guard_version())
@@ -164,6 +177,7 @@ class ChangePlanner {
         StoredGuard{changed_guard(set_, change, state_, &plan_), 0});
     auto leaves = diff_guards(before ? before->guard : guard::v1::Guard(), after->guard);
     if (leaves.empty()) return;
+    count_work(leaves.size(), nullptr);
     check_base(key, "settings", record);
     check_base(key, "guardrails", current);
     std::string payload = write_json(after->guard);
@@ -174,7 +188,7 @@ class ChangePlanner {
                            key);
     PlannedState::Changed& changed = state_.change(key);
     // Lists and mirrors find scopes by their records, and an exception gives this one a value.
-    if (change.has_grant() && !record && !changed.after.record)
+    if (change.has_grant() && !record && !changed.content)
       plan_record({SettingsCommand::Kind::kCreate, key, "{}", {0}});
     plan_.events.push_back(
         {guard_stream(key), kGuardUpdated, std::move(payload), {}, indexed_paths(leaves)});
@@ -189,14 +203,15 @@ class ChangePlanner {
     };
     std::size_t bytes = 0;
     for (const auto& [name, changed] : state_.changes()) {
-      plan_.after[name] = changed.after;
+      plan_.after[name] = {changed.content ? state_.record_after(changed.key) : nullptr,
+                           changed.after.guard};
       guard::v1::ScopeDiff& diff = plan_.diffs[name];
       *diff.mutable_key() = settings_key(changed.key, "");
       diff.set_version(version_of(settings_stream(changed.key)));
       diff.set_guard_version(version_of(guard_stream(changed.key)));
-      if (changed.after.record)
-        for (auto& leaf : diff_settings(record_or_empty(state_, changed.key)->settings,
-                                        changed.after.record->settings))
+      if (changed.content)
+        for (auto& leaf :
+             diff_settings(record_or_empty(state_, changed.key)->settings, *changed.content))
           *diff.add_leaves() = std::move(leaf);
       for (const auto& leaf : changed.guard_leaves) *diff.add_leaves() = leaf;
       bytes += diff.ByteSizeLong();
@@ -210,7 +225,7 @@ class ChangePlanner {
   Reader& reader_;
   PlannedState state_;
   ChangePlan plan_;
-  std::size_t paths_ = 0;
+  std::size_t paths_ = 0, stored_bytes_ = 0;
 };
 
 Decision decide_changes(const ChangeSet& set, Reader& reader) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "projections/settings/guards.h"
-#include "projections/settings/history.h"
 #include "projections/settings/table.h"
 #include "schema/flyte/rules.h"
 #include "service/api/requests.h"
@@ -41,17 +40,14 @@ void keep_omitted_settings(const RequestContext& context, SettingsReader& reader
 
 void warn_of_flyte_values(const RequestContext& context, const ChangeSet& set) {
   for (const SettingsCommand& command : set.records) {
-    const auto content = command.content ? command.content
-                                         : std::make_shared<const StoredSettings>(
-                                               StoredSettings{settings_of(command.payload, {}), 0});
+    const auto content = command.parsed();
     const auto warn = [&](const std::string& text) {
       context.warn("in " + scope_phrase(command.key) + ", " + text);
     };
-    for (const Violation& violation : invalid_locations(content->settings))
+    for (const Violation& violation : invalid_locations(*content))
       warn(violation.path + " lacks the scheme or bucket that Flyte needs, as in s3://bucket/path");
     if (has_mirror(context.write_hooks))
-      for (const Setting* ceiling : zero_ceilings(content->settings))
-        warn(zero_ceiling_note(*ceiling));
+      for (const Setting* ceiling : zero_ceilings(*content)) warn(zero_ceiling_note(*ceiling));
   }
 }
 

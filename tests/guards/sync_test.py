@@ -42,6 +42,27 @@ class Sync(Deployment):
         self.assertEqual((self.effective("production"), self.writ("locks")), ({}, "no locks\n"))
         self.assertIn("labels", self.effective("staging"))
 
+    def test_a_set_is_bounded_in_values_and_in_stored_bytes(self):
+        def change(domain, entries):
+            return {"key": key(domain), "settings": {"environmentVariables": {
+                "state": "SETTING_STATE_VALUE", "mapValue": {"entries": entries}}}}
+
+        def refusal(changes):
+            head = self.head()
+            error = self.send(GUARD + "ApplyChanges", {"changes": changes})
+            self.assertEqual(self.head(), head)
+            return error["message"]
+
+        many = [change(f"d{i}", {f"k{n}": "" for n in range(248)}) for i in range(120)]  # a map counts two more
+        self.assertIn("30000 values", refusal([*many, {"key": key("more"), "settings": gpus("1")}]))
+        self.call(GUARD + "ApplyChanges", {"changes": many})
+        names = [f"large{i}" for i in range(68)]
+        for name in names:
+            self.call(GUARD + "ApplyChanges", {"changes": [change(name, {"k": "x" * 250_000})]})
+        emptied = [{"key": key(name), "settings": {}} for name in names]
+        self.assertIn("16 MiB", refusal(emptied))
+        self.call(GUARD + "ApplyChanges", {"changes": emptied[1:]})
+
     def test_one_bad_file_stops_the_sync(self):
         self.lock_production()
         self.write("git/README.md", "")

@@ -31,6 +31,7 @@ writ_test(schema_tests
     json/read_test.cc
     json/value_test.cc
     json/write_test.cc
+    settings/payload_diff_test.cc
     settings/prune_test.cc
     formats/quantity_test.cc
     text/quote_test.cc

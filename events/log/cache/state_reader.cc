@@ -32,11 +32,16 @@ StateReader::StateReader(std::shared_ptr<LogState> state, ConnectionPool& pool, 
 
 LogState::Found StateReader::read(const std::vector<std::string>& streams,
                                   std::chrono::steady_clock::time_point deadline) {
+  auto found = read_cached(streams, deadline);
+  return found ? *std::move(found) : ask(streams, deadline);
+}
+
+std::optional<LogState::Found> StateReader::read_cached(
+    const std::vector<std::string>& streams, std::chrono::steady_clock::time_point deadline) {
   auto found = state_->find(streams);
-  if (found && !found->being_written && is_alone()) return *std::move(found);
+  if (!found || (!found->being_written && is_alone())) return found;
   StaleReads* const stale = StaleReads::current();
-  return found && stale != nullptr ? ask_or_fall_back(streams, deadline, *stale)
-                                   : ask(streams, deadline);
+  return stale != nullptr ? ask_or_fall_back(streams, deadline, *stale) : ask(streams, deadline);
 }
 
 /// A circuit breaker: during an outage only one read a second waits for the database.

@@ -3,6 +3,7 @@
 #include <atomic>
 #include <chrono>
 #include <memory>
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -30,7 +31,11 @@ class StateReader {
   LogState::Found read(const std::vector<std::string>& streams,
                        std::chrono::steady_clock::time_point deadline);
 
-  /// The same, but perhaps not the newest: for callers whose write will find that out.
+  /// The same, but nothing on a cache miss.
+  std::optional<LogState::Found> read_cached(const std::vector<std::string>& streams,
+                                             std::chrono::steady_clock::time_point deadline);
+
+  /// As `read`, but perhaps not the newest: for callers whose write will find that out.
   LogState::Found recall(const std::vector<std::string>& streams,
                          std::chrono::steady_clock::time_point deadline);
 

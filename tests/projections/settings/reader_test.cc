@@ -5,9 +5,11 @@
 #include <optional>
 #include <thread>
 
+#include "events/log/cache/stale_reads.h"
 #include "events/log/cache/state_query.h"
 #include "projections/settings/table.h"
 #include "tests/projections/settings/log.h"
+#include "tests/support/postgres_proxy.h"
 #include "tests/support/wait.h"
 
 namespace writ {
@@ -71,6 +73,27 @@ BOOST_AUTO_TEST_CASE(encoded_settings_are_reused_until_a_broader_scope_changes) 
   BOOST_TEST(!cached.expired());
   memory.forget();
   BOOST_TEST(cached.expired());
+}
+
+BOOST_AUTO_TEST_CASE(a_cache_miss_fetches_records_and_guards_in_one_query) {
+  PostgresProxy proxy;
+  ConnectionPool counted(database.app() + " host=" + proxy.host() + " port=5432", 1,
+                         prepare_settings_queries);
+  MemoryReader cold(state, events, counted, 1);
+  cold.fetch({"v1::connects:"}, steady_clock::now() + kLong);
+  const std::uint64_t before = proxy.round_trips();
+  const auto found = cold.fetch({"v1:::", "v1::d:", "v1::d:p"}, steady_clock::now() + kLong);
+  BOOST_TEST(found.guards.size() == 3u);
+  BOOST_TEST(proxy.round_trips() - before == 1u);
+}
+
+BOOST_AUTO_TEST_CASE(what_a_read_served_can_be_served_stale_at_once) {
+  const StaleReads stale(std::chrono::hours(1));
+  for (int i = 0; i < 20; ++i) {
+    const std::string key = "v1::d:p" + std::to_string(i);
+    memory.fetch({key}, steady_clock::now() + kLong);
+    BOOST_TEST(state->missing({"settings/" + key, "guard/" + key}).empty());
+  }
 }
 
 // Another process may have erased the content, and nobody may ever read the record again.

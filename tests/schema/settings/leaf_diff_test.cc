@@ -5,6 +5,7 @@
 #include <set>
 
 #include "schema/json/protojson.h"
+#include "schema/settings/payload_diff.h"
 
 namespace writ {
 namespace {
@@ -35,6 +36,9 @@ std::string differences(const std::string& before, const std::string& after) {
   std::ranges::sort(told);
   BOOST_TEST(told == std::vector<std::string>(paths.begin(), paths.end()),
              boost::test_tools::per_element());
+  auto from_payloads = changed_payload_paths(before, write_json(settings(after))).value();
+  std::ranges::sort(from_payloads);
+  BOOST_TEST(from_payloads == told, boost::test_tools::per_element());
   return out;
 }
 
