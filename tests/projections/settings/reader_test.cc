@@ -92,7 +92,7 @@ BOOST_AUTO_TEST_CASE(what_a_read_served_can_be_served_stale_at_once) {
   for (int i = 0; i < 20; ++i) {
     const std::string key = "v1::d:p" + std::to_string(i);
     memory.fetch({key}, steady_clock::now() + kLong);
-    BOOST_TEST(state->missing({"settings/" + key, "guard/" + key}).empty());
+    BOOST_TEST(state->missing({"settings/" + key, "policy/guard/" + key}).empty());
   }
 }
 
