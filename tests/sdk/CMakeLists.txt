@@ -1,8 +1,11 @@
 # The examples of docs/guides/cpp.md, built against an installed tree.
+set(link_flags "")
+if(WRIT_SANITIZE)
+  set(link_flags -fsanitize=${WRIT_SANITIZE})
+endif()
 writ_add_test(sdk
   COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/sdk_test.py $<TARGET_FILE:writ>
-  ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/clients CXX=${CMAKE_CXX_COMPILER}
-    LDFLAGS=$<$<BOOL:${WRIT_SANITIZE}>:-fsanitize=${WRIT_SANITIZE}>
+  ENVIRONMENT PYTHONPATH=${PROJECT_SOURCE_DIR}/tests/clients CXX=${CMAKE_CXX_COMPILER} LDFLAGS=${link_flags}
   LABELS full)
 
 # Only for their compile commands, which clang-tidy needs.
