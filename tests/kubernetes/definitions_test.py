@@ -142,7 +142,8 @@ class Definitions(ServerTest):
         del api.headers["Accept"]
         self.assertEqual(api.ok("GET", f"{CUPS}/one", at=created["metadata"]["creationTimestamp"].lower()), created)
         self.assertEqual(api.names(CUPS, at="0000-01-01t00:00:00z"), [])
-        for invalid in ("2001-02-30T00:00:00Z", "2001-1-1T0:0:0Z", "9999-12-31T23:59:59-23:59"):
+        self.assertEqual(api.names(CUPS, at="2001-1-1T0:0:0Z"), [])
+        for invalid in ("2001-02-30T00:00:00Z", "2001-01-01T25:00:00Z", "9999-12-31T23:59:59-23:59"):
             self.assertEqual(api.send("GET", CUPS, at=invalid).status, 400, invalid)
 
     def test_a_long_name_prefix_is_cut(self):

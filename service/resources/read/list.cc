@@ -1,5 +1,7 @@
 #include "projections/resources/list.h"
 
+#include <google/protobuf/util/time_util.h>
+
 #include <algorithm>
 #include <charconv>
 
@@ -38,6 +40,10 @@ Position moment_of(Connection& connection, const std::string& at) {
                                      std::to_string(head.value));
   }
   std::optional<UnixTime> time = parse_rfc3339(at);
+  // Callers of 0.1.0 may omit leading zeros, as in 2026-1-5T3:00:00Z.
+  if (google::protobuf::Timestamp loose;
+      !time && google::protobuf::util::TimeUtil::FromString(at, &loose))
+    time = UnixTime{loose.seconds(), loose.nanos()};
   if (!time)
     throw ResourceError::bad_request(is +
                                      "no position of the log, and no time such as "
