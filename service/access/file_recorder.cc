@@ -56,18 +56,6 @@ std::vector<identity::v1::Principal> principals_of_file(const std::vector<Token>
   return principals;
 }
 
-std::set<std::string> edited_entries(const std::vector<identity::v1::Principal>& before,
-                                     const std::vector<identity::v1::Principal>& after) {
-  std::map<std::string, std::string> contents;
-  for (const auto& entry : before) contents[entry.id()] = entry.SerializeAsString();
-  std::set<std::string> ids;
-  for (const auto& entry : after)
-    if (const auto old = contents.find(entry.id());
-        old != contents.end() && old->second != entry.SerializeAsString())
-      ids.insert(entry.id());
-  return ids;
-}
-
 }  // namespace
 
 TokenFileRecorder::TokenFileRecorder(Sequencer& sequencer, const Authenticator& authenticator,
@@ -126,7 +114,9 @@ void TokenFileRecorder::record_changes() {
   AccessCommand access;
   const auto entries = principals_of_file(*tokens, source_);
   access.in_file = entries;
-  if (seen_) access.edited_in_file = edited_entries(principals_of_file(*seen_, source_), entries);
+  if (seen_)
+    for (const auto& entry : principals_of_file(*seen_, source_))
+      access.in_file_before.emplace(entry.id(), entry);
   access.left_file.assign(left.begin(), left.end());
   access.caller.name = "writ:token-file";
   Command command;
@@ -145,7 +135,7 @@ void TokenFileRecorder::warn_of_stale_copies(const std::vector<identity::v1::Pri
         recorded && !recorded->revoked && may_be_stale_copy(PrincipalRights(entry), *recorded))
       warn_("the token " + quote(entry.name()) + " keeps the access recorded from " +
             quote(recorded->file) + ", although " + quote(source_) +
-            " allows more; update that file, or edit the entry while this server runs");
+            " allows more; widen it in that file, or make this entry equal first");
 }
 
 }  // namespace writ

@@ -17,7 +17,8 @@ namespace writ {
 ///
 /// An entry is revoked if this server saw it leave, or if it was recorded from the same host and
 /// path. Others that the file lacks may belong to another server's file. An entry gains access on
-/// the same terms: if this server saw it change, or if it was recorded from the same host and path.
+/// the same terms: if this server saw it change from no more than the log allows, or if it was
+/// recorded from the same host and path.
 class TokenFileRecorder {
  public:
   TokenFileRecorder(Sequencer& sequencer, const Authenticator& authenticator,

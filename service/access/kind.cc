@@ -50,7 +50,7 @@ void stage_access_change(const AccessCommand& command, const identity::v1::Acces
 
 Decision decide_access_command(const std::any& body, Reader& reader) {
   const auto& command = std::any_cast<const AccessCommand&>(body);
-  record_file_tokens(reader, command.in_file, command.edited_in_file);
+  record_file_tokens(reader, command.in_file, command.in_file_before);
   for (const std::string& id : command.left_file)
     if (auto principal = read_principal(reader, id);
         principal.has_token() && !principal.token().revoked())
@@ -92,13 +92,16 @@ bool may_be_stale_copy(const PrincipalRights& entry, const PrincipalRights& reco
 }
 
 void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries,
-                        const std::set<std::string>& edited) {
+                        const FileEntries& before) {
   for (identity::v1::Principal entry : entries) {
     const identity::v1::Principal recorded = read_principal(reader, entry.id());
     if (recorded.token().revoked() || file_entry_content(recorded) == file_entry_content(entry))
       continue;
-    if (!edited.contains(entry.id()) &&
-        may_be_stale_copy(PrincipalRights(entry), PrincipalRights(recorded)))
+    const auto is_stale = [&](const identity::v1::Principal& one) {
+      return may_be_stale_copy(PrincipalRights(one), PrincipalRights(recorded));
+    };
+    if (const auto old = before.find(entry.id());
+        is_stale(entry) && (old == before.end() || is_stale(old->second)))
       continue;
     for (identity::v1::RoleGrant& grant : *entry.mutable_grants())
       *grant.mutable_granted_at() = to_proto(reader.now());

@@ -1,7 +1,7 @@
 #pragma once
 
 #include <functional>
-#include <set>
+#include <map>
 #include <string>
 #include <vector>
 
@@ -12,11 +12,14 @@
 
 namespace writ {
 
+/// Entries of a token file, by id.
+using FileEntries = std::map<std::string, identity::v1::Principal>;
+
 /// One atomic command about access. Its parts apply in this order.
 struct AccessCommand {
   std::vector<identity::v1::Principal> in_file = {};  ///< Entries of a token file, to record.
   std::vector<std::string> left_file = {};            ///< Ids of entries that were removed from it.
-  std::set<std::string> edited_in_file = {};  ///< Ids of entries that the server saw change.
+  FileEntries in_file_before = {};  ///< What the running server saw in the file before.
   std::vector<identity::v1::AccessChange> changes = {};
   std::string restore_event = {};  ///< kAccessSuspended, kAccessConfirmed or "".
 
@@ -39,8 +42,8 @@ Accepted submit_access(Sequencer& sequencer, AccessCommand access, Command comma
 bool may_be_stale_copy(const PrincipalRights& entry, const PrincipalRights& recorded);
 
 /// Stages the events that record these entries of a token file. A revoked one stays revoked, and
-/// one that may be a stale copy is skipped unless its id is in `edited`.
+/// one that may be a stale copy is skipped unless it was up to date `before`.
 void record_file_tokens(Reader& reader, const std::vector<identity::v1::Principal>& entries,
-                        const std::set<std::string>& edited = {});
+                        const FileEntries& before = {});
 
 }  // namespace writ

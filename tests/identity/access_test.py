@@ -8,6 +8,7 @@ import re
 import shutil
 import subprocess
 import time
+from pathlib import Path
 
 import notes
 from installation import (
@@ -253,6 +254,14 @@ class Servers(Installation):
         self.assertRegex(self.writ("grants", "--url", first.url), r"\(demoted\) +viewer")
         self.assertEqual(self.who(demoted)["roles"], [{"role": "viewer", "scopes": ["*"]}])
         self.eventually(lambda: '"demoted" keeps the access recorded' in self.server.log.read_text())
+        # Nor does an edit that narrows the old copy restore the role.
+        entries = json.loads(Path(copy).read_text())
+        next(one for one in entries["tokens"] if one["name"] == "demoted")["role"] = "auditor"
+        (self.home / "edited.json").write_text(json.dumps(entries))
+        self.file_token("last", "viewer", "*", file=self.home / "edited.json")
+        (self.home / "edited.json").rename(copy)
+        self.eventually(lambda: "(last)" in self.writ("grants", "--url", first.url))
+        self.assertRegex(self.writ("grants", "--url", first.url), r"\(demoted\) +viewer")
 
         before = self.changes()
         self.file.rename(self.home / "away")
@@ -292,8 +301,15 @@ class Servers(Installation):
         self.server = self.serve()
         self.eventually(lambda: self.who(token)["roles"] == [{"role": "admin", "scopes": ["*"]}])
 
-        # A server that sees the entry change may record it, whichever file the log has it from.
-        edit(copy, expires="2100-01-01T00:00:00Z")
+        # A server that sees an up-to-date entry change may record it, whichever file the log has it from.
+        edit(copy, expires=sooner)
+        self.eventually(lambda: recorded() == ("editor", sooner))
+        edit(self.file, role="viewer")
+        self.eventually(lambda: recorded() == ("viewer", sooner))
+        edit(copy, role="viewer")
+        self.file_token("seen", "viewer", "*", file=copy)
+        self.eventually(lambda: "(seen)" in self.writ("grants"))
+        edit(copy, role="editor", expires="2100-01-01T00:00:00Z")
         self.eventually(lambda: recorded() == ("editor", "2100-01-01T00:00:00Z"))
 
     def test_more_principals_than_fit_a_query_or_a_page(self):
