@@ -129,7 +129,9 @@ class External(Case):
 
     def test_a_restore_does_not_revive_a_token_of_the_log(self):
         issued = self.revoked_after_the_backup()
-        self.assertIn("confirm-access", self.restore(self.backup, "--no-trial").stderr)
+        told = self.restore(self.backup, "--no-trial").stderr
+        self.assertIn("until `writ confirm-access`", told)
+        self.assertEqual([line.split('"')[1] for line in told.splitlines() if "after the backup; unless" in line], ["machine:ci"])
         self.serve().cli("get", WRIT_TOKEN=issued, status=6)
 
     def test_a_restore_that_is_repeated_after_a_failure_still_suspends_access(self):

@@ -4,6 +4,7 @@
 #include <chrono>
 #include <fstream>
 #include <iostream>
+#include <map>
 #include <memory>
 #include <optional>
 #include <set>
@@ -15,6 +16,7 @@
 #include "events/log/integrity/continuity.h"
 #include "events/log/read/history.h"
 #include "events/log/write/accept_log.h"
+#include "schema/text/quote.h"
 #include "service/app/kinds.h"
 #include "service/identity/token_file.h"
 #include "tools/operate/connect.h"
@@ -50,6 +52,9 @@ constexpr char kIsUnfinished[] =
 constexpr char kRevokedFileTokens[] = R"sql(
   SELECT data ->> 'id', substring(data #>> '{token,file}' FROM ':(.*)') FROM writ.policies
   WHERE starts_with(key, 'principal/file:') AND data #> '{token,revoked}' IS NOT NULL)sql";
+
+constexpr char kPrincipalVersions[] =
+    "SELECT data ->> 'id', version FROM writ.policies WHERE starts_with(key, 'principal/')";
 
 struct RestoreOptions {
   DatabaseOptions database = {};
@@ -157,6 +162,29 @@ void check_revoked_file_tokens(const std::string& conninfo, const std::string& d
         "the restore could revive revoked tokens that are still in a token file" + commands);
 }
 
+using PrincipalVersions = std::map<std::string, std::string>;
+
+PrincipalVersions read_principal_versions(const std::string& conninfo) {
+  PrincipalVersions versions;
+  try {
+    Connection connection(conninfo);
+    for (const auto& row : look_up(connection, kPrincipalVersions, {}))
+      versions[row[0].value_or("")] = row[1].value_or("");
+  } catch (const StorageError&) {
+    return {};  // an older or damaged schema must not prevent the restore
+  }
+  return versions;
+}
+
+/// Only the replaced log knew of these changes, so this is the last chance to name them.
+void warn_of_lost_access_changes(const PrincipalVersions& replaced, const std::string& conninfo) {
+  for (const auto& [id, version] : read_principal_versions(conninfo))
+    if (const auto later = replaced.find(id); later != replaced.end() && later->second != version)
+      print_progress("warning: " + quote(id) +
+                     " was revoked or changed after the backup; unless its earlier access is "
+                     "right, give it to `writ confirm-access --revoke`");
+}
+
 /// Copies only files that the data directory lacks. Returns the options to sign with.
 LogOptions restore_credentials(const RestoreOptions& options) {
   const auto& data = options.database.data_directory;
@@ -246,6 +274,7 @@ int run_restore(const RestoreOptions& options) {
       check_revoked_file_tokens(owner, options.database.data_directory / kBackupTokens);
       if (!options.no_trial) trial_restore(dump, options.database.data_directory, interrupted);
     }
+    const PrincipalVersions principals = read_principal_versions(owner);
     // A backup from before the first token must not open the server to anonymous callers.
     const bool closed =
         replaced.needs_tokens || std::filesystem::exists(options.directory / kBackupTokens);
@@ -253,6 +282,7 @@ int run_restore(const RestoreOptions& options) {
     next_step = "; the backup was loaded. Repair it, or restore another with --overwrite";
     migrate(owner, database.serving_role(), print_progress);
     if (closed) Connection(owner).exec(kStayClosed);
+    warn_of_lost_access_changes(principals, owner);
     const Position restored = record_restore(options, serving, replaced);
     Connection(owner).exec(kMarkFinished);
     verify_loaded(serving, interrupted);
