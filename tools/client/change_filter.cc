@@ -27,8 +27,8 @@ void add_filter_options(CLI::App& command, FilterOptions& options) {
   command
       .add_option(
           "--path", options.path,
-          "Only changes of this setting, entry of a map or group, e.g. task_resource.max; or of "
-          "this part of a resource, e.g. /spec/limit")
+          "Only events that change this setting, entry of a map or group, e.g. task_resource.max; "
+          "or this part of a resource, e.g. /spec/limit")
       ->type_name("PATH");
   command.add_option("--actor", options.actor, "Only changes by this actor")->type_name("NAME");
   command.add_flag("--emergency", options.only_emergency, "Only changes that bypassed approval");

@@ -1,5 +1,6 @@
 // Creates, lists and watches the jobs of server.cc. Usage: jobs_client URL
 
+#include <csignal>
 #include <iostream>
 
 #include "tools/client/resources.h"
@@ -48,6 +49,7 @@ void run(writ::client::Resources& resources) {
 }  // namespace
 
 int main(int argc, char** argv) {
+  std::signal(SIGPIPE, SIG_IGN);
   try {
     writ::client::Resources resources(writ::client::Server{.url = argc > 1 ? argv[1] : ""});
     run(resources);

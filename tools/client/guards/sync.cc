@@ -83,7 +83,7 @@ class DirectoryChanges {
     if (files_.empty())
       throw UsageError(printable(options.directory) + " has no settings files" +
                        (options.domain.empty() ? "" : " for " + options.scope()) +
-                       "; `writ pull` writes them");
+                       "; `writ pull` writes them, and a file with `{}` empties its scope");
     if (options.base) request.set_base_position(*options.base);
     auto unseen = files_;
     position = visit_server(api, options, [&](const ServerScope& scope) {
