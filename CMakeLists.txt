@@ -38,6 +38,8 @@ if(WRIT_SANITIZE)
   if(WRIT_SANITIZE MATCHES thread)
     # protobuf's headers use another layout for map fields when they see this, but Debian's library does not.
     add_compile_options(-U__SANITIZE_THREAD__)
+    add_library(tsan_clocklock STATIC tests/support/tsan_clocklock.cc)
+    link_libraries($<BUILD_INTERFACE:tsan_clocklock>)
   endif()
 endif()
 

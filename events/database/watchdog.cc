@@ -96,9 +96,10 @@ class ConnectionWatchdog {
         connection->cut("the database did not respond in time");
       stalled = stalled || waited > kStallTime;
     }
-    if (!stalled || now - endpoint.probed < kStallTime) return;
     if (endpoint.probe.valid() && endpoint.probe.wait_until(now) == std::future_status::timeout)
       return;
+    endpoint.probe = {};  // joins its thread
+    if (!stalled || now - endpoint.probed < kStallTime) return;
     endpoint.probed = now;
     // Connecting calls `add`. A failure stays in the future. If no thread can be started, the task
     // is deferred, and the next probe replaces it.
