@@ -23,7 +23,7 @@ namespace {
 
 using Clock = std::chrono::steady_clock;
 
-constexpr std::size_t kMaxStatusLineBytes = 512;
+constexpr std::size_t kMaxStatusLineBytes = 256;  // the regex that reads it recurses per byte
 constexpr std::size_t kMaxResponseLineBytes = 8 << 10;
 constexpr std::size_t kMaxResponseHeadBytes = 64 << 10;
 

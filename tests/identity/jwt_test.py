@@ -158,7 +158,7 @@ class Provider(WithIssuer):
         secure = self.enterContext(Issuer("IP:127.0.0.1"))
         for issuer, response, cause in (
                 (self.issuer, b"HTTP/1.1 200 " + long + b"\r\n\r\n", "too long"),
-                (self.issuer, b"HTTP/1.1 200 " + long[:498] + b"\r\n\r\n{}", "must match"),
+                (self.issuer, b"HTTP/1.1 200 " + long[:242] + b"\r\n\r\n{}", "must match"),
                 (self.issuer, b"HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 " + long[:8000] + b"\r\n\r\n", "too long"),
                 (self.issuer, ok + b"A: " + long, "too long"),
                 (secure, ok + b"A: b\r\n" * 20_000, "too long"),
