@@ -58,7 +58,8 @@ Authenticator::Authenticator(IdentityOptions options, AccessDirectory& directory
       warn_(std::move(warn)),
       directory_(directory),
       oidc_(options_.oidc.issuer.empty() ? nullptr
-                                         : std::make_unique<OidcProvider>(options_.oidc, warn_)) {
+                                         : std::make_unique<OidcProvider>(options_.oidc, warn_)),
+      jwt_callers_(std::make_unique<JwtCallers>(directory, options_.oidc.issuer)) {
   if (!anonymous()) directory_.catch_up();
 }
 
@@ -138,9 +139,7 @@ Caller Authenticator::identify(const HttpRequest& request) const {
     // One of them may be the client's own, and we cannot tell which.
     if (names > 1) throw ConnectError(Code::kUnauthenticated, "the caller is named more than once");
   }
-  if (oidc_)
-    return caller_of_jwt(directory_, options_.oidc.issuer,
-                         secret ? *oidc_->verify(*secret) : *claims_of(request));
+  if (oidc_) return jwt_callers_->caller_of(secret ? oidc_->verify(*secret) : claims_of(request));
   throw ConnectError(Code::kUnauthenticated,
                      secret ? "the token is not one of this server: those begin with writ_, "
                               "and `writ token create` makes them"

@@ -20,6 +20,7 @@
 namespace writ {
 
 class AccessDirectory;
+class JwtCallers;
 class OidcProvider;
 struct OidcIdentity;
 
@@ -96,6 +97,7 @@ class Authenticator {
   const std::function<void(const std::string&)> warn_;
   AccessDirectory& directory_;
   const std::unique_ptr<OidcProvider> oidc_;
+  const std::unique_ptr<JwtCallers> jwt_callers_;
   mutable std::mutex mutex_;
   mutable std::shared_ptr<const Known> known_;
   mutable Clock::time_point look_again_;

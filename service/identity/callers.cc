@@ -10,6 +10,7 @@ namespace writ {
 namespace {
 
 constexpr std::size_t kGroupsInMessage = 10;
+constexpr std::size_t kCallerBytes = 2048, kCallerPartBytes = 400;  // with the longest names
 
 [[noreturn]] void reject_suspended() {
   throw ConnectError(Code::kPermissionDenied,
@@ -47,6 +48,36 @@ std::string actor_of_jwt(const OidcIdentity& identity) {
   return reserved ? "~" + name : name;
 }
 
+Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
+                     const OidcIdentity& identity) {
+  Caller caller;
+  caller.name = caller.person_name = actor_of_jwt(identity);
+  caller.principal = caller.person = oidc_principal(issuer, identity.subject);
+  caller.is_person = caller.attributed = true;
+  caller.issued = identity.issued;
+  caller.expires = identity.expires;
+  const auto groups = directory.find_groups(identity.groups);
+  caller.groups.reserve(groups.size() + 1);
+  caller.grants.reserve(groups.size());
+  const auto add = [&](const AccessDirectory::Entry& entry) {
+    if (!entry) return;
+    if (entry->signs_out(caller))
+      throw ConnectError(Code::kUnauthenticated,
+                         "the JWT was revoked by an admin; sign in again in a minute");
+    caller.grants.insert(caller.grants.end(), entry->caller.grants.begin(),
+                         entry->caller.grants.end());
+  };
+  add(directory.find(caller.principal));
+  if (!identity.user.empty())
+    add(directory.find(caller.groups.emplace_back(user_principal(identity.user))));
+  for (const auto& group : groups) {
+    caller.groups.push_back(group->caller.principal);
+    add(group);
+  }
+  if (caller.grants.empty()) reject_without_role(caller, identity);
+  return caller;
+}
+
 }  // namespace
 
 Caller caller_of_file_token(AccessDirectory& directory, const Token& token) {
@@ -81,35 +112,24 @@ Caller caller_of_issued_token(AccessDirectory& directory, const std::string& sec
   return found->caller;
 }
 
-Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
-                     const OidcIdentity& identity) {
-  if (directory.current().suspended) reject_suspended();
-  Caller caller;
-  caller.name = caller.person_name = actor_of_jwt(identity);
-  caller.principal = caller.person = oidc_principal(issuer, identity.subject);
-  caller.is_person = caller.attributed = true;
-  caller.issued = identity.issued;
-  caller.expires = identity.expires;
-  const auto groups = directory.find_groups(identity.groups);
-  caller.groups.reserve(groups.size() + 1);
-  caller.grants.reserve(groups.size());
-  const auto add = [&](const AccessDirectory::Entry& entry) {
-    if (!entry) return;
-    if (entry->signs_out(caller))
-      throw ConnectError(Code::kUnauthenticated,
-                         "the JWT was revoked by an admin; sign in again in a minute");
-    caller.grants.insert(caller.grants.end(), entry->caller.grants.begin(),
-                         entry->caller.grants.end());
-  };
-  add(directory.find(caller.principal));
-  if (!identity.user.empty())
-    add(directory.find(caller.groups.emplace_back(user_principal(identity.user))));
-  for (const auto& group : groups) {
-    caller.groups.push_back(group->caller.principal);
-    add(group);
+Caller JwtCallers::caller_of(const std::shared_ptr<const OidcIdentity>& identity) {
+  // Before the lookups, so that a result that races with a change has the older generation.
+  const AccessDirectory::Status status = directory_.current();
+  if (status.suspended) reject_suspended();
+  std::shared_ptr<const Cached> cached;
+  {
+    const std::scoped_lock lock(mutex_);
+    if (const auto* const found = cached_.find(identity.get())) cached = *found;
   }
-  if (caller.grants.empty()) reject_without_role(caller, identity);
-  return caller;
+  if (cached && cached->generation == status.generation && !cached->identity.expired())
+    return cached->caller;
+  cached = std::make_shared<const Cached>(
+      Cached{identity, status.generation, caller_of_jwt(directory_, issuer_, *identity)});
+  const std::size_t bytes = kCallerBytes + kCallerPartBytes * (cached->caller.grants.size() +
+                                                               cached->caller.groups.size());
+  const std::scoped_lock lock(mutex_);
+  cached_.keep(identity.get(), cached, bytes);
+  return cached->caller;
 }
 
 }  // namespace writ

@@ -1,7 +1,10 @@
 #pragma once
 
+#include <memory>
+#include <mutex>
 #include <string>
 
+#include "events/bounded_cache.h"
 #include "service/identity/directory.h"
 #include "service/identity/token_file.h"
 #include "service/oidc/claims.h"
@@ -17,8 +20,27 @@ Caller caller_of_file_token(AccessDirectory& directory, const Token& token);
 /// A token that was issued through the API.
 Caller caller_of_issued_token(AccessDirectory& directory, const std::string& secret_sha256);
 
-/// The holder of a verified JWT. Throws permission_denied if they have no role.
-Caller caller_of_jwt(AccessDirectory& directory, const std::string& issuer,
-                     const OidcIdentity& identity);
+/// The holders of verified JWTs, each computed once until access changes. Thread-safe.
+class JwtCallers {
+ public:
+  JwtCallers(AccessDirectory& directory, std::string issuer)
+      : directory_(directory), issuer_(std::move(issuer)) {}
+
+  /// Throws permission_denied if they have no role.
+  Caller caller_of(const std::shared_ptr<const OidcIdentity>& identity);
+
+ private:
+  struct Cached {
+    std::weak_ptr<const OidcIdentity> identity;  // expired if another one may have its address
+    std::uint64_t generation = 0;                // of the directory
+    Caller caller;
+  };
+
+  AccessDirectory& directory_;
+  const std::string issuer_;
+  std::mutex mutex_;
+  /// Guarded by `mutex_`.
+  BoundedCache<const OidcIdentity*, std::shared_ptr<const Cached>> cached_{std::size_t{16} << 20};
+};
 
 }  // namespace writ

@@ -187,6 +187,7 @@ void AccessDirectory::load(Connection& connection, const LogProgress& progress) 
   if (status.suspended && !status_.suspended)
     options_.warn(
         "tokens and grants are suspended after a restore; review them with `writ confirm-access`");
+  status.generation = status_.generation + (changed.empty() && progress.continues ? 0 : 1);
   status_ = status;
   if (!progress.continues) {
     by_id_.clear();

@@ -37,6 +37,7 @@ class AccessDirectory {
     bool recorded = false;  ///< Access is kept in the log.
     /// When the log was restored, while an operator has not confirmed access.
     std::optional<Timestamp> suspended = {};
+    std::uint64_t generation = 0;  ///< Changes with every change of a principal.
   };
 
   explicit AccessDirectory(DirectoryOptions options);

@@ -1,7 +1,5 @@
 #include "service/oidc/provider.h"
 
-#include <openssl/crypto.h>
-
 #include <condition_variable>
 #include <utility>
 
@@ -39,9 +37,8 @@ struct OidcProvider::Fetched {
       const std::scoped_lock lock(mutex);
       if (const auto* const entry = verified.find(hash)) found = *entry;
     }
-    const bool same = found && found->token.size() == token.size() &&
-                      CRYPTO_memcmp(found->token.data(), token.data(), token.size()) == 0;
-    return same ? found : nullptr;
+    // Not in constant time: only somebody who knows a token's 64-bit hash gets this far.
+    return found && found->token == token ? found : nullptr;
   }
 
   std::shared_ptr<const OidcIdentity> keep(std::string_view token, OidcIdentity identity) {
