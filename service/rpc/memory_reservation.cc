@@ -23,7 +23,9 @@ MemoryReservation::~MemoryReservation() {
   // Otherwise each of malloc's arenas keeps the many small blocks of a parsed object. Counted for
   // the process, as the heap is: many small reservations leave as much behind as a large one.
   static std::atomic<std::size_t> untrimmed_bytes = 0;
-  if (share_.bytes() == 0 || (untrimmed_bytes += share_.bytes()) < kTrimAfterBytes) return;
+  if (share_.bytes() == 0) return;
+  untrimmed_bytes += share_.bytes();
+  if (untrimmed_bytes < kTrimAfterBytes) return;
   untrimmed_bytes = 0;
   malloc_trim(0);
 }
