@@ -10,8 +10,6 @@
 
 namespace writ {
 
-struct LeafList;
-
 /// Settings as a list: each leaf that is not INHERIT by its path, e.g. `task_resource.max.gpu`, and
 /// each entry of a map after the map itself, e.g. `labels["team"]`. In the order of the fields,
 /// entries by key.

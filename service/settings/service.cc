@@ -4,6 +4,7 @@
 #include "schema/json/stable_bytes.h"
 #include "schema/json/unknown_fields.h"
 #include "schema/settings/leaf.h"
+#include "schema/settings/leaf_diff.h"
 #include "schema/settings/payload_diff.h"
 #include "schema/settings/prune.h"
 #include "schema/settings/scope.h"
@@ -34,7 +35,6 @@ std::vector<std::string> storage_keys(const std::vector<ScopeKey>& levels) {
 std::optional<std::vector<std::string>> changed_from(SettingsReader& reader, const ScopeKey& key,
                                                      StreamVersion expected,
                                                      const std::string& payload) {
-  if (expected.value == 0) return changed_payload_paths("{}", payload);
   const Latest before = reader.recall(key.storage_key());
   if (!before || before->version != expected) return std::nullopt;
   return changed_payload_paths(before->payload, payload);
@@ -77,7 +77,8 @@ std::string write(Sequencer& sequencer, SettingsReader& reader, const RequestCon
   if (edited) keep_omitted_settings(context, reader, request.settings(), expected, &*edited);
   const std::string payload = write_json(settings);
   SettingsCommand command{kind, key, payload, expected};
-  command.changed_paths = changed_from(reader, key, expected, payload);
+  command.changed_paths = expected.value == 0 ? changed_paths({}, settings)
+                                              : changed_from(reader, key, expected, payload);
   command.content = {std::shared_ptr<void>(), &settings};
   ChangeSet set;
   set.records.push_back(std::move(command));
