@@ -2,6 +2,7 @@
 
 #include <any>
 #include <chrono>
+#include <exception>
 #include <map>
 #include <memory>
 #include <optional>
@@ -82,6 +83,8 @@ struct Command {
   std::chrono::steady_clock::time_point deadline = std::chrono::steady_clock::time_point::max();
   /// Added to the detail of each event, whose own keys win.
   std::map<std::string, std::string> detail = {};
+  /// Deciding it takes little time, so that may happen while the batch before it commits.
+  bool cheap = false;
 };
 
 /// One event that a command appended.
@@ -102,5 +105,8 @@ struct Accepted {
 
 /// The outcome of a command.
 using Outcome = std::variant<Accepted, Rejected>;
+
+/// Answers a command: its outcome, or why it failed without effect.
+using CommandResult = std::variant<Outcome, std::exception_ptr>;
 
 }  // namespace writ

@@ -42,6 +42,10 @@ struct StreamKind {
   /// append raises `schema_info.min_program` to it in the event's own transaction.
   int min_program = 0;
   std::map<std::string, int> min_program_by_type = {};  ///< For event types that need more.
+
+  /// Whether a command expects one of the streams of `load` to have no event. If that stream is not
+  /// cached, the append checks this instead of a query before it. May be empty.
+  std::function<bool(const std::any& body, const StreamName& stream)> expects_absent = {};
 };
 
 /// The kind that a stream belongs to; null when no kind fits.

@@ -13,8 +13,9 @@ constexpr std::size_t kCommandOverheadBytes = 1024;
 }  // namespace
 
 Outcome submit_as_caller(Sequencer& sequencer, const RequestContext& context, std::string kind,
-                         std::any body, std::size_t bytes, std::string fingerprint) {
+                         std::any body, std::size_t bytes, std::string fingerprint, bool cheap) {
   Command command;
+  command.cheap = cheap;
   command.kind = std::move(kind);
   command.bytes = bytes;
   command.body = std::move(body);
@@ -47,8 +48,9 @@ Accepted submit_changes(Sequencer& sequencer, const RequestContext& context, Cha
                         std::string fingerprint) {
   check_reason(context);
   const std::size_t bytes = bind_to_request(context, &set);
+  const bool cheap = set.records.size() == 1 && set.guards.empty();
   return std::get<Accepted>(submit_as_caller(sequencer, context, kSettingsKind, std::move(set),
-                                             bytes, std::move(fingerprint)));
+                                             bytes, std::move(fingerprint), cheap));
 }
 
 Accepted submit_settings(Sequencer& sequencer, const RequestContext& context,

@@ -13,7 +13,8 @@ namespace writ {
 /// it is rejected with, and what Sequencer::submit throws. `fingerprint` matters only when the
 /// caller has sent an idempotency key.
 Outcome submit_as_caller(Sequencer& sequencer, const RequestContext& context, std::string kind,
-                         std::any body, std::size_t bytes, std::string fingerprint);
+                         std::any body, std::size_t bytes, std::string fingerprint,
+                         bool cheap = false);
 
 /// Gives a set the caller, the reason and the hooks of a request, and returns its size in bytes.
 std::size_t bind_to_request(const RequestContext& context, ChangeSet* set);

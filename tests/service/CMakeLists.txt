@@ -44,7 +44,7 @@ writ_test(change_feed_tests
   LABELS concurrent)
 
 writ_test(resource_tests
-  SOURCES resources/capacity_test.cc resources/definition_change_test.cc resources/deletion_test.cc resources/index_test.cc resources/people_test.cc resources/prepared_again_test.cc resources/rules_test.cc resources/watch_test.cc
+  SOURCES resources/capacity_test.cc resources/create_test.cc resources/definition_change_test.cc resources/deletion_test.cc resources/index_test.cc resources/people_test.cc resources/prepared_again_test.cc resources/rules_test.cc resources/watch_test.cc
     resources/resource_process.cc
     ${PROJECT_SOURCE_DIR}/tests/schema/resources/note.cc
   LIBRARIES test_support writ_service

@@ -28,6 +28,12 @@ void LogState::keep(NamedState one) {
   if (one.stream == kLogStream) log_changed_ = true;
   const std::size_t weight = weight_of(one);
   streams_.keep(std::move(one.stream), std::move(one.latest), weight);
+  ++generation_;
+}
+
+void LogState::clear() {
+  streams_.clear();
+  ++generation_;
 }
 
 std::optional<LogState::Found> LogState::find(const std::vector<std::string>& streams) {
@@ -41,6 +47,7 @@ std::optional<LogState::Found> LogState::find(const std::vector<std::string>& st
     found.latest.push_back(*latest);
     found.being_written = found.being_written || std::ranges::binary_search(being_written_, stream);
   }
+  if (!found.being_written) found.generation = generation_;
   return found;
 }
 
@@ -52,12 +59,17 @@ std::vector<std::string> LogState::missing(const std::vector<std::string>& strea
   return missing;
 }
 
-AppendPoint LogState::find_known(const std::vector<std::string>& streams,
-                                 std::vector<NamedState>& found) {
+AppendPoint LogState::head() const {
+  const std::scoped_lock lock(mutex_);
+  return head_;
+}
+
+Position LogState::find_known(const std::vector<std::string>& streams,
+                              std::vector<NamedState>& found) {
   const std::scoped_lock lock(mutex_);
   for (const std::string& stream : streams)
     if (const Latest* const latest = known(stream)) found.push_back({stream, *latest});
-  return head_;
+  return head_.position;
 }
 
 LogState::Question LogState::ask() const {
@@ -106,7 +118,7 @@ void LogState::take_in(const Question& question, StateAnswer answer) {
   if (put_back && head_.position > lost_head_.position) lost_head_ = head_;
   if (put_back) ++put_back_;
   if (put_back || (head > head_.position && !answer.all_moved)) {
-    streams_.clear();
+    clear();
     log_changed_ = true;
   }
   if (!put_back && answer.all_moved)
@@ -127,6 +139,7 @@ LogState::Writing::Writing(LogState& state, std::vector<std::string> streams) : 
   std::ranges::sort(streams);
   const std::scoped_lock lock(state_.mutex_);
   state_.being_written_ = std::move(streams);
+  ++state_.generation_;
 }
 
 LogState::Writing::~Writing() {
@@ -137,7 +150,7 @@ LogState::Writing::~Writing() {
 void LogState::appended(Position before, AppendPoint after, std::vector<NamedState> newest) {
   std::unique_lock lock(mutex_);
   if (after.position <= head_.position) return;  // somebody has read them already
-  if (before > head_.position) streams_.clear();
+  if (before > head_.position) clear();
   for (NamedState& one : newest) keep(std::move(one));
   head_ = std::move(after);
   const bool log_changed = std::exchange(log_changed_, false);

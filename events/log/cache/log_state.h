@@ -61,14 +61,20 @@ class LogState {
     /// This process is writing one of them just now: others may have seen in the database what is
     /// not here yet.
     bool being_written = false;
+    /// While `generation()` equals this, `find` would return the same. 0: there is no such promise.
+    std::uint64_t generation = 0;
   };
   std::optional<Found> find(const std::vector<std::string>& streams);
+
+  /// Changes when a stream does, and when a write begins. Never 0. Takes no lock.
+  std::uint64_t generation() const { return generation_; }
 
   /// Those of `streams` that are not known.
   std::vector<std::string> missing(const std::vector<std::string>& streams);
 
-  /// The end of the log and the known ones of `streams`, both of one moment.
-  AppendPoint find_known(const std::vector<std::string>& streams, std::vector<NamedState>& known);
+  AppendPoint head() const;
+  /// The head's position and the known ones of `streams`, both of one moment.
+  Position find_known(const std::vector<std::string>& streams, std::vector<NamedState>& known);
 
   /// Make one before the database is asked and keep it until the answer has come.
   struct Question {
@@ -122,12 +128,14 @@ class LogState {
  private:
   const Latest* known(const std::string& stream);
   void keep(NamedState one);
+  void clear();
   void take_in(const Question& question, StateAnswer answer);
   void forget_if(bool log_changed);
 
   mutable std::mutex mutex_;
   AppendPoint head_;
   BoundedCache<std::string, Latest> streams_;
+  std::atomic<std::uint64_t> generation_ = 1;
   bool log_changed_ = false;
   std::vector<std::string> being_written_;  // in order
   AppendPoint lost_head_;

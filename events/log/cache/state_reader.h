@@ -39,6 +39,8 @@ class StateReader {
   LogState::Found recall(const std::vector<std::string>& streams,
                          std::chrono::steady_clock::time_point deadline);
 
+  bool is_cached(const std::string& stream) const { return state_->missing({stream}).empty(); }
+
   /// Whether everything in memory is the newest. Ask after looking there.
   bool is_alone() const;
 

@@ -27,6 +27,12 @@ constexpr char kNoKeyIsKnown[] = R"sql(
     AND NOT EXISTS (SELECT FROM unnest($key_actors::text[], $keys::text[]) AS k (actor, key)
                     JOIN commands c ON c.actor = k.actor AND c.idempotency_key = k.key))sql";
 
+// The ORDER BY keeps a plan that was made for an empty table on the index.
+constexpr char kStreamsAreAbsent[] = R"sql(
+    AND NOT EXISTS (SELECT FROM unnest($absent::text[]) AS a (stream)
+                    CROSS JOIN LATERAL (SELECT FROM events WHERE events.stream = a.stream
+                                        ORDER BY events.version DESC LIMIT 1) e))sql";
+
 constexpr char kEvents[] = R"sql(
   RETURNING log_head.position AS head
 ), batch AS (
@@ -195,8 +201,15 @@ void add_keys(BinaryParams& params, std::span<const KeyRow> rows) {
   params.add("key_lasts", lasts.take());
 }
 
+void add_absent(BinaryParams& params, std::span<const std::string> streams) {
+  BinaryArray absent(Of::kText);
+  for (const std::string& stream : streams) absent.add(stream);
+  params.add("absent", absent.take());
+}
+
 AppendForm form_of(const std::vector<StreamKind>& kinds, const Append& what) {
   AppendForm form{Projector(kinds), what.events.size() > 1, !what.keys.empty()};
+  form.absent = !what.absent.empty();
   for (const EventRow& row : what.events) {
     for (const auto& [stream, content] : row.index_entries)
       form.projector.add_index_entries(stream);
@@ -219,8 +232,9 @@ bool run(Connection& connection, const Append& what, const AppendPoint& after,
   params.add("min_program", binary(std::int64_t{form.min_program}));
   if (form.projector.has_index_entries()) add_entries(params, what.events);
   if (form.keys) add_keys(params, what.keys);
+  if (form.absent) add_absent(params, what.absent);
   const std::string name = form.projector.name() + (form.many_events ? " many" : "") +
-                           (form.keys ? " keyed" : "") + " append";
+                           (form.keys ? " keyed" : "") + (form.absent ? " absent" : "") + " append";
   if (!connection.has_statement(name)) connection.prepare(name, params.numbered(append_sql(form)));
   return !connection.exec_prepared(name, params.all()).empty();
 }
@@ -230,6 +244,7 @@ bool run(Connection& connection, const Append& what, const AppendPoint& after,
 std::string append_sql(const AppendForm& form) {
   std::string sql = kMoveHead;
   if (form.keys) sql += kNoKeyIsKnown;
+  if (form.absent) sql += kStreamsAreAbsent;
   sql += form.many_events ? kEvents : kOneEvent;
   sql += kInsert;
   if (form.projector.has_index_entries()) sql += kEntries;

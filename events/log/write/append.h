@@ -37,6 +37,7 @@ struct Append {
   Timestamp recorded_at;
   bool locked;  ///< The head is locked, and the time was told by the database just now.
   bool notify;  ///< Whether listeners are told: at most once a transaction.
+  std::span<const std::string> absent = {};  ///< Streams that must have no event yet.
 };
 
 /// What one statement writes: a single settings change must not pay for what others need. Each form
@@ -46,6 +47,7 @@ struct AppendForm {
   bool many_events = false;
   bool keys = false;
   int min_program = 0;
+  bool absent = false;
 };
 
 /// The statement, with named parameters. tests/projections/golden/ shows it assembled.
@@ -53,8 +55,9 @@ std::string append_sql(const AppendForm& form);
 
 /// One statement that inserts events, folds them into the kinds' read models, adds to the index of
 /// changed paths, remembers idempotency keys, moves the head and notifies. Returns false and
-/// changes nothing when the log does not end where `after` says, a key is already known, or the
-/// time is not the database's. On success `after` becomes the new end.
+/// changes nothing when the log does not end where `after` says, a key is already known, an
+/// `absent` stream exists, or the time is not the database's. On success `after` becomes the new
+/// end.
 ///
 /// Without a transaction it commits at once: after ConnectionLost the outcome is unknown. Events
 /// that fill a tile take a transaction of their own, because a second statement stores the tile.

@@ -12,7 +12,6 @@ namespace writ {
 namespace {
 
 constexpr std::size_t kMaxDetailBytes = 4096;
-constexpr std::size_t kMostLoaded = 64 * 1024;  // of payload, when many streams are loaded at once
 
 /// The state in memory is not enough. Not a std::exception: that would mean that a decision failed.
 struct NeedsLock {};
@@ -43,23 +42,57 @@ std::string lock_all_sql(const std::vector<StreamKind>& kinds) {
 Batch::Batch(Connection& connection, const std::vector<StreamKind>& kinds, LogState& state)
     : connection_(connection), kinds_(kinds), state_(state) {}
 
-std::optional<Batch::Results> Batch::decide(const std::vector<const Command*>& commands,
-                                            Timestamp now) {
-  const std::vector<std::string> streams = streams_of(commands);
-  std::vector<NamedState> known;
-  AppendPoint head = state_.find_known(streams, known);
-  if (known.size() < streams.size()) return std::nullopt;
-  for (NamedState& one : known) latest_[std::move(one.stream)] = std::move(one.latest);
-  start_at(std::move(head), now);
+void Batch::start(Timestamp now) { start_at(state_.head(), now); }
+
+std::unique_ptr<Batch> Batch::successor(Timestamp now) const {
+  AppendPoint end = before_;  // its tree is of no use before `adopt_head`
+  if (!rows_.empty()) {
+    end.position = rows_.back().state->position;
+    end.leaf = rows_.back().state->leaf_hash;
+    end.recorded_at = now_;
+  }
+  auto next = std::make_unique<Batch>(connection_, kinds_, state_);
+  next->start_at(std::move(end), now);
+  next->earliest_ = before_.position;
+  next->latest_ = newest_;
+  return next;
+}
+
+bool Batch::adopt_head() {
+  AppendPoint head = state_.head();
+  if (head.position != before_.position || head.leaf != before_.leaf) return false;
+  after_ = before_ = std::move(head);
+  return true;
+}
+
+bool Batch::decide(const std::vector<const Command*>& commands) {
+  std::vector<std::string> streams = streams_of(commands);
+  std::erase_if(streams, [&](const std::string& stream) { return latest_.contains(stream); });
+  if (!load_cached(streams)) return false;
+  for (std::string& stream : streams) {
+    if (!latest_.try_emplace(stream).second) continue;
+    if (!expected_absent_.contains(stream)) return false;
+    assumed_absent_.push_back(std::move(stream));
+  }
   try {
-    return decide_all(commands);
+    decide_all(commands);
+    return true;
   } catch (const NeedsLock&) {
-    return std::nullopt;
+    return false;
   }
 }
 
-Batch::Results Batch::decide_locked(const std::vector<const Command*>& commands,
-                                    const std::function<void(const StateRows&)>& check) {
+/// Adds the cached ones of `streams` to `latest_`. False if the cache is at another head.
+bool Batch::load_cached(const std::vector<std::string>& streams) {
+  std::vector<NamedState> known;
+  const Position head = state_.find_known(streams, known);
+  if (head < earliest_ || head > before_.position) return false;
+  for (NamedState& one : known) latest_[std::move(one.stream)] = std::move(one.latest);
+  return true;
+}
+
+void Batch::decide_locked(const std::vector<const Command*>& commands,
+                          const std::function<void(const StateRows&)>& check) {
   locked_ = true;
   std::vector<NamedState> known;
   StateQuery query;
@@ -82,7 +115,7 @@ Batch::Results Batch::decide_locked(const std::vector<const Command*>& commands,
   for (const NamedState& one : rows.state.streams) latest_[one.stream] = one.latest;
   start_at(rows.state.head, rows.clock);
   state_.learn(question, std::move(rows.state));
-  return decide_all(commands);
+  decide_all(commands);
 }
 
 bool Batch::commit(bool notify) {
@@ -98,7 +131,8 @@ bool Batch::commit(bool notify) {
     if (locked_) {
       flush(rows_.size(), notify);
       connection_.exec("COMMIT");
-    } else if (!writ::append(connection_, kinds_, {rows_, keys_, before_, now_, false, notify},
+    } else if (!writ::append(connection_, kinds_,
+                             {rows_, keys_, before_, now_, false, notify, assumed_absent_},
                              after_)) {
       return false;
     }
@@ -125,8 +159,11 @@ std::vector<std::string> Batch::streams_of(const std::vector<const Command*>& co
   std::vector<std::string> streams;
   for (const Command* command : commands) {
     try {
-      for (StreamName& stream : kind_of(*command).load(command->body)) {
+      const StreamKind& kind = kind_of(*command);
+      for (StreamName& stream : kind.load(command->body)) {
         check_storable(stream.value);
+        if (kind.expects_absent && kind.expects_absent(command->body, stream))
+          expected_absent_.insert(stream.value);
         streams.push_back(std::move(stream.value));
       }
     } catch (const std::exception&) {
@@ -141,15 +178,13 @@ std::vector<std::string> Batch::streams_of(const std::vector<const Command*>& co
 void Batch::start_at(AppendPoint head, Timestamp now) {
   before_ = std::move(head);
   after_ = before_;
+  earliest_ = before_.position;
   next_position_ = first_position();
   now_ = std::max(now, before_.recorded_at);
 }
 
-Batch::Results Batch::decide_all(const std::vector<const Command*>& commands) {
-  Results results;
-  results.reserve(commands.size());
-  for (const Command* command : commands) results.push_back(decide(*command));
-  return results;
+void Batch::decide_all(const std::vector<const Command*>& commands) {
+  for (const Command* command : commands) results_.push_back(decide(*command));
 }
 
 CommandResult Batch::decide(const Command& command) {
@@ -291,10 +326,7 @@ void Batch::append(NewEvent event) {
 
 Latest Batch::latest(const StreamName& stream) {
   if (const auto known = latest_.find(stream.value); known != latest_.end()) return known->second;
-  std::vector<NamedState> found;
-  const AppendPoint head = state_.find_known({stream.value}, found);
-  if (!found.empty() && head.position == before_.position)
-    return latest_[stream.value] = std::move(found.front().latest);
+  if (load_cached({stream.value}) && latest_.contains(stream.value)) return latest_[stream.value];
   if (!locked_) throw NeedsLock();
   if (loaded_.stream != stream.value)
     loaded_ = fetch_state(connection_, {{stream.value}, before_.position}).state.streams.front();

@@ -3,9 +3,11 @@
 #include <exception>
 #include <functional>
 #include <map>
+#include <memory>
 #include <optional>
 #include <string>
 #include <unordered_map>
+#include <unordered_set>
 #include <variant>
 #include <vector>
 
@@ -21,8 +23,8 @@ namespace writ {
 /// one transaction must lock the tables first.
 std::string lock_all_sql(const std::vector<StreamKind>& kinds);
 
-/// Answers a command: its outcome, or why it failed without effect.
-using CommandResult = std::variant<Outcome, std::exception_ptr>;
+/// The most bytes of each payload, when many streams are loaded at once.
+inline constexpr std::size_t kMostLoaded = 64 * 1024;
 
 /// One batch of commands, decided in the order in which they came. Each sees the effects of those
 /// before it, and one statement writes all. It decides by the state in memory, or in a transaction
@@ -31,27 +33,36 @@ class Batch final : public Reader {
  public:
   Batch(Connection& connection, const std::vector<StreamKind>& kinds, LogState& state);
 
-  using Results = std::vector<CommandResult>;
+  /// Starts a batch without the lock at the end of the cached log, with `now` as its time.
+  void start(Timestamp now);
+  /// Starts another where this one will end. Safe during a `commit` without the lock.
+  std::unique_ptr<Batch> successor(Timestamp now) const;
+  /// Required before a successor commits. False if the cached log does not end where it starts.
+  bool adopt_head();
 
-  /// Decides all commands by the state in memory, with `now` as the time. Returns nothing when that
-  /// is not enough: a stream is not known, a decision runs SQL, or a rejection may be about a
-  /// command's own retry. `commit` finds out whether the state was current.
-  std::optional<Results> decide(const std::vector<const Command*>& commands, Timestamp now);
+  /// Decides more commands by the state in memory. False, which spoils the batch, when that is not
+  /// enough: a stream is not known, a decision runs SQL, or a rejection may be about a command's
+  /// own retry. `commit` finds out whether the state was current and the assumptions were right.
+  bool decide(const std::vector<const Command*>& commands);
 
   /// Begins a transaction, locks the head, brings the state up to date and decides all commands;
   /// commits nothing. `check` gets the database's answer and throws when nothing may be written.
   /// Throws ConnectionLost or StorageError.
-  Results decide_locked(const std::vector<const Command*>& commands,
-                        const std::function<void(const StateRows&)>& check);
+  void decide_locked(const std::vector<const Command*>& commands,
+                     const std::function<void(const StateRows&)>& check);
 
   /// Writes and commits what the commands appended. False: the log has moved and nothing was
   /// written; never after `decide_locked`. After ConnectionLost the outcome is unknown; after
   /// StorageError nothing is committed. `notify` tells listeners that the log has news.
   bool commit(bool notify);
 
+  /// Of the commands decided so far. They hold only once the batch is committed or confirmed.
+  std::vector<CommandResult>& results() { return results_; }
   /// The end of the log at which the batch was decided; after the commit, the new end.
   const AppendPoint& before() const { return before_; }
   const AppendPoint& after() const { return after_; }
+  /// Uncached streams that were taken to have no event; see StreamKind::expects_absent.
+  const std::vector<std::string>& assumed_absent() const { return assumed_absent_; }
   /// Whether there is anything to commit.
   bool writes() const { return !command_ids_.empty() || !remembered_ids_.empty(); }
   /// What it appended: command ids at consecutive positions.
@@ -76,8 +87,9 @@ class Batch final : public Reader {
   using Key = std::pair<std::string, std::string>;
 
   std::vector<std::string> streams_of(const std::vector<const Command*>& commands);
+  bool load_cached(const std::vector<std::string>& streams);
   void start_at(AppendPoint head, Timestamp now);
-  Results decide_all(const std::vector<const Command*>& commands);
+  void decide_all(const std::vector<const Command*>& commands);
   CommandResult decide(const Command& command);
   void check_it_is_no_retry() const;
   std::optional<CommandResult> replay(const Command& command);
@@ -94,8 +106,13 @@ class Batch final : public Reader {
   AppendPoint before_, after_;  // after_: of what is written
   Timestamp now_{};
   Position next_position_;
+  Position
+      earliest_;  // from this head to `before_`, the cache is right wherever `latest_` is silent
+  std::vector<CommandResult> results_;
 
   std::unordered_map<std::string, Latest> latest_;
+  std::unordered_set<std::string> expected_absent_;
+  std::vector<std::string> assumed_absent_;
   std::map<const Command*, std::exception_ptr> unloadable_;  // their streams could not be named
   std::map<Key, Remembered> remembered_;
 

@@ -10,47 +10,70 @@ constexpr CommitQueue::Clock::duration kMinStep = std::chrono::microseconds(20);
 constexpr CommitQueue::Clock::duration kMaxStep = std::chrono::microseconds(200);
 constexpr char kNotBegun[] = "the deadline passed before the change was begun; it had no effect";
 
+void wake(PendingCommand* pending) {
+  auto done = std::move(pending->done);  // its owner may end before `set_value` returns
+  done.set_value();
+}
+
 }  // namespace
 
+void deliver(PendingCommands batch) {
+  if (batch.empty()) return;
+  PendingCommand* const first = batch.front();
+  batch.erase(batch.begin());
+  first->to_wake = std::move(batch);
+  wake(first);
+}
+
 void drop_expired(PendingCommands& batch) {
-  std::erase_if(batch, [](PendingCommand& pending) {
-    if (pending.command.deadline > CommitQueue::Clock::now()) return false;
-    pending.result.set_exception(std::make_exception_ptr(DeadlineExceeded(kNotBegun)));
+  std::erase_if(batch, [](PendingCommand* pending) {
+    if (pending->command.deadline > CommitQueue::Clock::now()) return false;
+    pending->result = std::make_exception_ptr(DeadlineExceeded(kNotBegun));
+    wake(pending);
     return true;
   });
 }
 
-CommitQueue::CommitQueue(QueueLimits limits, Flush flush)
-    : limits_(limits), flush_(std::move(flush)), thread_([this] { work(); }) {}
+CommitQueue::CommitQueue(QueueLimits limits, Flush flush, Prepare prepare)
+    : limits_(limits),
+      flush_(std::move(flush)),
+      prepare_(std::move(prepare)),
+      thread_([this] { work(); }) {}
 
 Outcome CommitQueue::submit(Command command) {
   const auto deadline = command.deadline;
+  const std::size_t bytes = command.bytes;
+  PendingCommand own{0, std::move(command)};
+  const std::future<void> done = own.done.get_future();
   Lock lock(mutex_);
   if (stopping_) throw StorageUnavailable("the service is shutting down");
   const bool uncontended = !flushing_ && queue_.empty() && (last_size_ < 2 || !expects_callers());
   if (!uncontended &&
-      (queue_.size() >= limits_.queue_limit || queued_bytes_ + command.bytes > limits_.queue_bytes))
+      (queue_.size() >= limits_.queue_limit || queued_bytes_ + bytes > limits_.queue_bytes))
     throw Overloaded("too many changes are waiting to be recorded; try again later");
-  queued_bytes_ += command.bytes;
-  const std::uint64_t number = ++next_number_;
-  queue_.push_back({number, std::move(command), {}});
-  std::future<Outcome> result = queue_.back().result.get_future();
+  own.number = ++next_number_;
+  queue_.push_back(&own);
+  queued_bytes_ += bytes;
   // Flushing on the caller's thread saves two wakeups.
-  if (uncontended) flush(lock, take_batch());
+  if (uncontended)
+    flush(lock, take_batch());
+  else if (prepare_ && queue_.size() <= limits_.batch_limit && queued_bytes_ <= limits_.batch_bytes)
+    prepare_(queue_);
   lock.unlock();
   if (!uncontended) changed_.notify_one();
   // A batch may hang in the database for longer than this caller can wait.
   if (deadline != Clock::time_point::max() &&
-      result.wait_until(deadline) == std::future_status::timeout) {
+      done.wait_until(deadline) == std::future_status::timeout) {
     const std::scoped_lock withdrawing(mutex_);
-    if (const auto own = std::ranges::find(queue_, number, &PendingCommand::number);
-        own != queue_.end()) {
-      queued_bytes_ -= own->command.bytes;
-      queue_.erase(own);
+    if (std::erase(queue_, &own) > 0) {
+      queued_bytes_ -= bytes;
       throw DeadlineExceeded(kNotBegun);
     }
   }
-  return result.get();
+  done.wait();
+  std::ranges::for_each(own.to_wake, wake);
+  if (auto* error = std::get_if<std::exception_ptr>(&own.result)) std::rethrow_exception(*error);
+  return std::get<Outcome>(std::move(own.result));
 }
 
 void CommitQueue::stop() {
@@ -108,10 +131,10 @@ PendingCommands CommitQueue::take_batch() {
   PendingCommands batch;
   std::size_t bytes = 0;
   while (!queue_.empty() && batch.size() < limits_.batch_limit) {
-    bytes += queue_.front().command.bytes;
+    bytes += queue_.front()->command.bytes;
     if (!batch.empty() && bytes > limits_.batch_bytes) break;
-    queued_bytes_ -= queue_.front().command.bytes;
-    batch.push_back(std::move(queue_.front()));
+    queued_bytes_ -= queue_.front()->command.bytes;
+    batch.push_back(queue_.front());
     queue_.pop_front();
   }
   return batch;
@@ -126,7 +149,7 @@ void CommitQueue::flush(Lock& lock, PendingCommands batch) {
   drop_expired(batch);
   const std::size_t commands = batch.size();
   const bool progress = (idle || commands > 0) && flush_(batch);
-  batch.clear();  // outside the lock
+  deliver(std::move(batch));
   lock.lock();
   if (progress || queue_.empty()) stalled_since_.reset();
   if (commands > 0) {

@@ -20,12 +20,21 @@ struct QueueLimits {
   std::chrono::milliseconds idle_interval;
 };
 
+struct PendingCommand;
+using PendingCommands = std::vector<PendingCommand*>;
+
+/// Belongs to its caller, and ends as soon as that is woken.
 struct PendingCommand {
   std::uint64_t number = 0;
   Command command;
-  std::promise<Outcome> result;
+  CommandResult result = {};  ///< Set by the flush.
+  std::promise<void> done = {};
+  PendingCommands to_wake = {};  ///< By its caller.
 };
-using PendingCommands = std::vector<PendingCommand>;
+
+/// Hands the results to the callers. It wakes only the first, which wakes the others, so that the
+/// next batch need not wait for that.
+void deliver(PendingCommands batch);
 
 /// Fails and removes the commands whose deadline has passed.
 void drop_expired(PendingCommands& batch);
@@ -34,11 +43,14 @@ void drop_expired(PendingCommands& batch);
 class CommitQueue {
  public:
   using Clock = std::chrono::steady_clock;
-  /// Sets every result, returns whether it made progress, and does not throw. An idle queue calls
-  /// it with an empty batch.
+  /// Sets the result of every command that it leaves in the batch, returns whether it made
+  /// progress, and does not throw. An idle queue calls it with an empty batch.
   using Flush = std::function<bool(PendingCommands&)>;
+  /// Sees the start of the next batch, on the thread of each caller that joins it. It runs under
+  /// the queue's lock and does not throw.
+  using Prepare = std::function<void(const std::deque<PendingCommand*>&)>;
 
-  CommitQueue(QueueLimits limits, Flush flush);
+  CommitQueue(QueueLimits limits, Flush flush, Prepare prepare = {});
   ~CommitQueue() { stop(); }
 
   /// As Sequencer's.
@@ -60,10 +72,11 @@ class CommitQueue {
 
   const QueueLimits limits_;
   const Flush flush_;
+  const Prepare prepare_;
 
   mutable std::mutex mutex_;  // guards everything below
   std::condition_variable changed_;
-  std::deque<PendingCommand> queue_;
+  std::deque<PendingCommand*> queue_;
   std::size_t queued_bytes_ = 0;
   std::uint64_t next_number_ = 0;
   bool stopping_ = false, flushing_ = false;

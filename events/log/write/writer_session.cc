@@ -20,8 +20,21 @@ class ClockAhead : public StorageUnavailable {
 };
 
 bool fail_all(PendingCommands& batch, const std::exception_ptr& why) {
-  for (PendingCommand& pending : batch) pending.result.set_exception(why);
+  for (PendingCommand* pending : batch) pending->result = why;
   return false;
+}
+
+/// Those that `batch` has not decided yet.
+std::vector<const Command*> undecided(const PendingCommands& pending, Batch& batch) {
+  std::vector<const Command*> commands;
+  for (std::size_t i = batch.results().size(); i < pending.size(); ++i)
+    commands.push_back(&pending[i]->command);
+  return commands;
+}
+
+void set_results(PendingCommands& pending, Batch& batch) {
+  for (std::size_t i = 0; i < pending.size(); ++i)
+    pending[i]->result = std::move(batch.results()[i]);
 }
 
 }  // namespace
@@ -84,11 +97,12 @@ bool WriterSession::flush(PendingCommands& batch) {
 
 bool WriterSession::flush_singly(PendingCommands& batch) {
   bool progress = false;
-  for (PendingCommand& pending : batch) {
-    PendingCommands alone;
-    alone.push_back(std::move(pending));
+  for (PendingCommand* pending : std::exchange(batch, {})) {
+    PendingCommands alone{pending};
     drop_expired(alone);  // The commands before it may have taken long.
-    if (!alone.empty() && flush(alone)) progress = true;
+    if (alone.empty()) continue;
+    if (flush(alone)) progress = true;
+    deliver(std::move(alone));
   }
   return progress;
 }
@@ -97,55 +111,54 @@ bool WriterSession::probe() {
   check_clock(try_to_write(*connection_, kinds_, !status().trouble.empty()));
   catch_up();
   options_.state->forget_the_rest();
-  std::vector<NamedState> none;
-  if (!follow(options_.state->find_known({}, none))) return false;
+  if (!follow(options_.state->head())) return false;
   report("", "");
   return true;
 }
 
 /// False: it certainly committed nothing, and may be tried again on a new connection.
 bool WriterSession::attempt(PendingCommands& batch) {
-  Commands commands;
-  for (const PendingCommand& pending : batch) commands.push_back(&pending.command);
-  Batch::Results results;
-  Written written = write_optimistically(commands, results);
-  for (int tried = 1; written == Written::kLogHasMoved && tried < kTriesWithoutLock; ++tried) {
-    catch_up();
-    written = write_optimistically(commands, results);
-  }
+  Written written = Written::kLogHasMoved;
+  for (int tried = 0; written == Written::kLogHasMoved && tried < kTriesWithoutLock; ++tried)
+    written = write_optimistically(batch);
   if (written == Written::kLogHasMoved || written == Written::kNeedsLock)
-    written = write_locked(commands, results);
-  if (written == Written::kNothing) return false;
-  for (std::size_t i = 0; i < batch.size(); ++i) {
-    if (auto* outcome = std::get_if<Outcome>(&results[i]))
-      batch[i].result.set_value(std::move(*outcome));
-    else
-      batch[i].result.set_exception(std::get<std::exception_ptr>(results[i]));
-  }
-  return true;
+    written = write_locked(batch);
+  return written == Written::kYes;
 }
 
-WriterSession::Written WriterSession::write_optimistically(const Commands& commands,
-                                                           Batch::Results& results) {
+/// After kLogHasMoved, the cache has caught up.
+WriterSession::Written WriterSession::write_optimistically(PendingCommands& pending) {
+  std::unique_ptr<Batch> batch = next_.take(pending);
   if (!clock_offset_) return Written::kNeedsLock;
-  Batch batch(*connection_, kinds_, *options_.state);
-  auto decided = batch.decide(commands, Timestamp(running_time() + *clock_offset_));
-  if (!decided || !follow(batch.before())) return Written::kNeedsLock;
-  results = *std::move(decided);
-  if (batch.writes()) return commit(batch);
-  // A rejection is right only if the state is the newest, and no append checks that.
-  if (options_.alone()) return Written::kYes;
-  catch_up();
-  return options_.state->ask().after == batch.before().position ? Written::kYes
-                                                                : Written::kLogHasMoved;
+  if (!batch) {
+    batch = std::make_unique<Batch>(*connection_, kinds_, *options_.state);
+    batch->start(Timestamp(running_time() + *clock_offset_));
+  }
+  if (!batch->decide(undecided(pending, *batch)) || !follow(batch->before()))
+    return Written::kNeedsLock;
+  set_results(pending, *batch);
+  if (!batch->writes()) return confirm(*batch);
+  const NextBatch::Overlap overlap(next_, *batch, *clock_offset_);
+  const Written written = commit(*batch);
+  if (written == Written::kLogHasMoved) catch_up(batch->assumed_absent());
+  return written;
 }
 
-WriterSession::Written WriterSession::write_locked(const Commands& commands,
-                                                   Batch::Results& results) {
+/// A rejection is right only if the state is the newest, and no append checks that.
+WriterSession::Written WriterSession::confirm(const Batch& batch) {
+  const bool assumed = !batch.assumed_absent().empty();
+  if (!assumed && options_.alone()) return Written::kYes;
+  catch_up(batch.assumed_absent());
+  const bool current = options_.state->ask().after == batch.before().position;
+  return current && !assumed ? Written::kYes : Written::kLogHasMoved;
+}
+
+WriterSession::Written WriterSession::write_locked(PendingCommands& pending) {
   Batch batch(*connection_, kinds_, *options_.state);
-  results =
-      batch.decide_locked(commands, [this](const StateRows& rows) { check_clock(rows.clock); });
+  batch.decide_locked(undecided(pending, batch),
+                      [this](const StateRows& rows) { check_clock(rows.clock); });
   if (!follow(batch.before())) return Written::kNothing;  // `connect` says what is wrong
+  set_results(pending, batch);
   if (batch.writes()) return commit(batch);
   connection_->exec("ROLLBACK");
   return Written::kYes;
@@ -177,6 +190,7 @@ WriterSession::Written WriterSession::commit(Batch& batch) {
 void WriterSession::connect() {
   if (const std::string why = status().refuses; !why.empty()) throw WritingStopped(why);
   if (connection_ && connection_->usable()) return;
+  next_.discard();
   connection_.reset();
   connection_ = std::make_unique<Connection>(options_.conninfo, Replication::kExplicit);
   prepare_state_query(*connection_);
@@ -215,9 +229,12 @@ void WriterSession::connect() {
   status_.head = std::max(status_.head, head.size);
 }
 
-void WriterSession::catch_up() {
+/// Also caches `streams`.
+void WriterSession::catch_up(std::vector<std::string> streams) {
   const LogState::Question question = options_.state->ask();
-  options_.state->learn(question, fetch_state(*connection_, {{}, question.after}).state);
+  StateQuery query{std::move(streams), question.after};
+  query.most_bytes = kMostLoaded;
+  options_.state->learn(question, fetch_state(*connection_, query).state);
 }
 
 bool WriterSession::follow(const AppendPoint& head) {

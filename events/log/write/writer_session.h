@@ -6,6 +6,7 @@
 #include "events/log/integrity/clock_check.h"
 #include "events/log/integrity/continuity.h"
 #include "events/log/write/commit_queue.h"
+#include "events/log/write/next_batch.h"
 #include "events/log/write/sequencer.h"
 
 namespace writ {
@@ -23,7 +24,10 @@ class WriterSession {
   bool flush(PendingCommands& batch);
   void save_known_head() const;
 
-  /// As Sequencer's. Only these are thread-safe.
+  /// A CommitQueue::Prepare. Thread-safe.
+  void prepare(const std::deque<PendingCommand*>& waiting) { next_.extend(waiting); }
+
+  /// As Sequencer's. These are thread-safe too.
   void stop_writing(const std::string& why);
   SequencerStatus status() const;
   bool lost_events() const { return lost_events_ || was_rewound(); }
@@ -31,16 +35,16 @@ class WriterSession {
 
  private:
   enum class Written { kYes, kNothing, kLogHasMoved, kNeedsLock };
-  using Commands = std::vector<const Command*>;
 
   bool flush_singly(PendingCommands& batch);
   bool probe();
   bool attempt(PendingCommands& batch);
-  Written write_optimistically(const Commands& commands, Batch::Results& results);
-  Written write_locked(const Commands& commands, Batch::Results& results);
+  Written write_optimistically(PendingCommands& pending);
+  Written write_locked(PendingCommands& pending);
+  Written confirm(const Batch& batch);
   Written commit(Batch& batch);
   void connect();
-  void catch_up();
+  void catch_up(std::vector<std::string> streams = {});
   void check_clock(Timestamp database_clock);
   bool was_rewound() const { return options_.state->times_put_back() != checked_rewinds_; }
   bool follow(const AppendPoint& head);
@@ -51,6 +55,7 @@ class WriterSession {
   const SequencerOptions options_;
   const std::vector<StreamKind> kinds_;
   std::unique_ptr<Connection> connection_;
+  NextBatch next_;  // refers to the connection
   ContinuityGuard continuity_;
   ClockCheck clock_;
   // The database's clock minus `running_time`, once it is checked on this connection.

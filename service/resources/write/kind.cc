@@ -79,6 +79,10 @@ StreamKind resource_kind(std::vector<Definition> in_code) {
   kind.decide = [](const std::any& body, Reader& reader) {
     return decide(*std::any_cast<const ResourceBody&>(body), reader);
   };
+  kind.expects_absent = [](const std::any& body, const StreamName& stream) {
+    const ResourceReads& reads = std::any_cast<const ResourceBody&>(body)->prepared.reads;
+    return reads.streams.at(stream.value).value == 0;
+  };
   return kind;
 }
 

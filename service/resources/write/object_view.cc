@@ -45,8 +45,7 @@ std::optional<std::string> place_in(const Definition::Values& index, const JsonV
 
 void ObjectView::check_definition(const KnownDefinition& type) {
   const auto check = [&](const std::string& stream, Position known) {
-    const Latest latest = reader_.latest({stream});
-    if ((latest ? latest->position : Position{0}) != known) throw DefinitionChanged(type.type.id());
+    if (reader_.position_of(stream) != known) throw DefinitionChanged(type.type.id());
     reads_.streams[stream] = known;
   };
   if (type.built_in == BuiltIn::kNo) check(type.stream(), type.recorded);

@@ -30,10 +30,8 @@ class Preparation {
 
   PrepareResult run() {
     std::vector<std::string> streams;
-    for (const ResourceOperation& operation : write_.operations) {
-      streams.push_back(operation.type->stream());
+    for (const ResourceOperation& operation : write_.operations)
       streams.push_back(resource_stream(write_.instance, operation.about()));
-    }
     reader_.prefetch(streams);
     cascade_.load_owned();
     for (std::size_t i = 0; i < write_.operations.size(); ++i) {

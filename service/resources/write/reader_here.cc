@@ -34,6 +34,18 @@ void ReaderHere::prefetch(const std::vector<std::string>& streams) {
   count(texts);
 }
 
+Position ReaderHere::position_of(const std::string& stream) {
+  if (const auto known = positions_.find(stream); known != positions_.end()) return known->second;
+  const Latest last = events_.recall({stream}, context_.deadline).latest.front();
+  return positions_[stream] = last ? last->position : Position{0};
+}
+
+bool ReaderHere::assume_absent(const std::string& stream) {
+  if (events_.is_cached(stream)) return false;
+  known_[stream] = nullptr;
+  return true;
+}
+
 void ReaderHere::count(const std::vector<std::string_view>& texts) {
   for (const std::string_view text : texts) {
     bytes_ += text.size();

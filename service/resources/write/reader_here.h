@@ -23,8 +23,11 @@ class ReaderHere final : public WriteReader {
       : events_(events), pool_(pool), context_(context), memory_(&context) {}
 
   void prefetch(const std::vector<std::string>& streams) override;
+  Position position_of(const std::string& stream) override;
   bool defers_stream(const std::string& stream) override;
   bool defers_uid(const std::string& uid) override;
+  /// Takes an uncached stream to have no event, without a query. False if it is cached.
+  bool assume_absent(const std::string& stream);
   /// Loads what was deferred.
   void load_missing();
   /// Reserves memory by which an object grows in this round.
@@ -39,6 +42,7 @@ class ReaderHere final : public WriteReader {
   ConnectionPool& pool_;
   const RequestContext& context_;
   std::map<std::string, Latest> known_;
+  std::map<std::string, Position> positions_;
   std::vector<std::string> missing_, missing_uids_;
   /// Throws when everything read is too much for one write, or for the server's memory now.
   void count(const std::vector<std::string_view>& texts);

@@ -119,6 +119,7 @@ Command command_of(const RequestContext& context, const std::shared_ptr<Resource
                   kBatchBytesPerEntry * std::min(body->prepared.index_cost, kMaxEntriesPerCommit);
   for (const NewEvent& event : body->prepared.events) command.bytes += event.payload.size();
   command.body = body;
+  command.cheap = !body->insist && body->declared.empty() && body->prepared.events.size() <= 1;
   command.actor = context.caller.name;
   command.deadline = context.deadline;
   if (body->dry_run) return command;  // the rest is for the log
@@ -160,14 +161,18 @@ std::shared_ptr<const RecentTotals> ResourceService::recent_totals(const Request
 
 PreparedWrite ResourceService::prepare_here(const RequestContext& context,
                                             const ResourceWrite& write,
-                                            const Definitions& definitions,
-                                            WriteBatching& batching) {
+                                            const Definitions& definitions, WriteBatching& batching,
+                                            bool optimistic) {
   const auto can_shrink = [&](const ResourceError& e) {
     return e.status == 413 && batching.shrink();
   };
-  for (;;) {
+  for (;; optimistic = false) {
+    bool assumed = false;
     try {
       ReaderHere reader(events_, pool_, context);
+      for (const ResourceOperation& operation : write.operations)
+        if (optimistic && operation.verb == ResourceOperation::Verb::kCreate)
+          assumed |= reader.assume_absent(resource_stream(write.instance, operation.about()));
       const ReserveMemory reserve = [&](std::size_t bytes) { reader.reserve_growth(bytes); };
       PrepareResult result = prepare(write, definitions, reader, batching, reserve);
       while (std::holds_alternative<CacheMiss>(result)) {
@@ -175,10 +180,12 @@ PreparedWrite ResourceService::prepare_here(const RequestContext& context,
         result = prepare(write, definitions, reader, batching, reserve);
       }
       auto* const prepared = std::get_if<PreparedWrite>(&result);
-      if (prepared != nullptr && (!prepared->refusal || !can_shrink(*prepared->refusal)))
+      // A refusal is not based on an assumption, or it could hide that the name is taken.
+      if (prepared != nullptr &&
+          (!prepared->refusal || (!assumed && !can_shrink(*prepared->refusal))))
         return std::move(*prepared);
     } catch (const ResourceError& e) {
-      if (!can_shrink(e)) throw;
+      if (!assumed && !can_shrink(e)) throw;
     }
   }
 }
@@ -237,9 +244,11 @@ ResourceService::Written ResourceService::write(
   bool may_insist = !is_manifest;
   for (int tried = 0;; ++tried) {
     const std::chrono::nanoseconds begun = processor_time();
-    const auto body = std::make_shared<ResourceCommand>(
-        ResourceCommand{write, definitions, prepare_here(context, *write, *definitions, batching),
-                        false, dry_run, batching});
+    // Names are usually free, and the append checks that. A manifest builds indexes before then.
+    const bool optimistic = tried == 0 && !dry_run && !is_manifest;
+    const auto body = std::make_shared<ResourceCommand>(ResourceCommand{
+        write, definitions, prepare_here(context, *write, *definitions, batching, optimistic),
+        false, dry_run, batching});
     body->insist = may_insist && tried >= kTries && processor_time() - begun < kMostWork;
     Command command = command_of(context, body);
     std::optional<ManifestWrite> manifest;

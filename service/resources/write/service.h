@@ -114,8 +114,10 @@ class ResourceService {
                                                         const ResourceType& type,
                                                         const std::string& stream);
   std::shared_ptr<const RecentTotals> recent_totals(const RequestContext& context);
+  /// `optimistic`: uncached names of new objects are taken to be free.
   PreparedWrite prepare_here(const RequestContext& context, const ResourceWrite& write,
-                             const Definitions& definitions, WriteBatching& batching);
+                             const Definitions& definitions, WriteBatching& batching,
+                             bool optimistic);
   Written write_all(const RequestContext& context, const std::shared_ptr<ResourceWrite>& write,
                     bool dry_run);
   Written write(const RequestContext& context, const std::shared_ptr<const ResourceWrite>& write,

@@ -13,6 +13,11 @@ class WriteReader : public Reader {
  public:
   /// Loads these streams together.
   virtual void prefetch(const std::vector<std::string>& /*streams*/) {}
+  /// Of a stream's last event, or 0: for a stream whose payload is not going to be parsed.
+  virtual Position position_of(const std::string& stream) {
+    const Latest last = latest({stream});
+    return last ? last->position : Position{0};
+  }
   /// True for a cache miss that the reader will load with others, before the next preparation.
   virtual bool defers_stream(const std::string& /*stream*/) { return false; }
   virtual bool defers_uid(const std::string& /*uid*/) { return false; }

@@ -40,9 +40,9 @@ struct BlockedQueue {
   bool flush(PendingCommands& batch) {
     entered = true;
     wait_until([&] { return open.load(); });
-    for (PendingCommand& pending : batch) {
-      batches += pending.command.actor;
-      pending.result.set_value(Rejected{pending.command.actor});
+    for (PendingCommand* pending : batch) {
+      batches += pending->command.actor;
+      pending->result = Rejected{pending->command.actor};
     }
     batches += '|';
     return true;
@@ -87,7 +87,7 @@ BOOST_FIXTURE_TEST_CASE(an_expired_command_leaves_the_queue_and_frees_its_bytes,
 
 BOOST_AUTO_TEST_CASE(an_uncontended_caller_flushes_on_its_own_thread) {
   CommitQueue queue({1, 1, 1, 1, std::chrono::hours(1)}, [](PendingCommands& batch) {
-    batch.at(0).result.set_value(Rejected{std::this_thread::get_id()});
+    batch.at(0)->result = Rejected{std::this_thread::get_id()};
     return true;
   });
   BOOST_TEST(std::any_cast<std::thread::id>(std::get<Rejected>(queue.submit({})).why) ==

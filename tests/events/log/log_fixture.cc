@@ -14,6 +14,7 @@ Command counter_command(Operations operations) {
   command.kind = kCounterKind;
   command.body = std::move(operations);
   command.bytes = 200;
+  command.cheap = true;
   command.actor = "tester";
   command.reason = "because";
   command.request_id = "r-1";

@@ -84,9 +84,31 @@ BOOST_AUTO_TEST_CASE(what_is_found_is_of_one_head_and_in_the_order_of_the_questi
   BOOST_TEST(found->latest[0]->position.value == 7);
   BOOST_TEST(found->latest[1]->position.value == 6);
   std::vector<NamedState> known;
-  BOOST_TEST(state.find_known({"b", "c"}, known).position.value == 7);
+  BOOST_TEST(state.find_known({"b", "c"}, known).value == 7);
   BOOST_REQUIRE(known.size() == 1u);
   BOOST_TEST(known[0].stream == "b");
+}
+
+BOOST_AUTO_TEST_CASE(the_generation_lasts_only_while_nothing_changes_or_is_being_written) {
+  learn(5, {state_at("a", 3), state_at("b", 4)});
+  std::uint64_t last = state.find({"a"})->generation;
+  const auto changed = [&] {
+    return std::exchange(last, state.generation()) != state.generation();
+  };
+  learn(5, {});
+  BOOST_TEST(!changed());
+  {
+    const LogState::Writing writing(state, {"a"});
+    BOOST_TEST(changed());
+    BOOST_TEST(state.find({"a"})->generation == 0u);
+    BOOST_TEST(state.find({"b"})->generation == last);
+    state.appended({5}, head_at(6), {state_at("a", 6)});
+    BOOST_TEST(changed());
+  }
+  learn(7, {}, {state_at("b", 7)});
+  BOOST_TEST(changed());
+  state.learn(state.ask(), answer_at(2, {}, {}));  // a restored backup
+  BOOST_TEST(changed());
 }
 
 BOOST_AUTO_TEST_CASE(an_answer_that_a_change_has_overtaken_is_not_kept) {

@@ -80,6 +80,23 @@ BOOST_AUTO_TEST_CASE(a_rejection_is_not_told_from_what_was) {
   check_log(*this);
 }
 
+BOOST_AUTO_TEST_CASE(no_result_rests_on_a_wrong_assumption_that_a_stream_is_absent) {
+  accepted(submit(*other, counter_command({Add{"a", 5}, Add{"b", 5}})));
+  StreamKind kind = counter_kind();
+  kind.expects_absent = [](const std::any&, const StreamName&) { return true; };
+  SequencerOptions alone = options();
+  alone.alone = [] { return true; };
+  Sequencer assuming(alone, {kind});
+  accepted(submit(assuming, counter_command({Add{"first", 1}})));  // reads the clock
+  accepted(submit(assuming, counter_command({Add{"a", 1}, Add{"new", 1}})));
+  accepted(submit(assuming, counter_command({take("b", 5)})));
+  BOOST_TEST(is_rejected(submit(assuming, counter_command({take("none", 1)}))));
+  BOOST_TEST(total("a") == 6);
+  BOOST_TEST(total("b") == 0);
+  BOOST_TEST(!fell_back());
+  check_log(*this);
+}
+
 BOOST_AUTO_TEST_CASE(a_retry_is_told_what_was_done_although_it_would_be_refused_now) {
   accepted(submit(*other, counter_command({Add{"b", 1}})));
   accepted(submit(*one, counter_command({Add{"a", 5}})));
