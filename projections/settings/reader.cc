@@ -57,16 +57,20 @@ EncodedSettings SettingsReader::encoded(const ScopeKey& key, bool json,
 
 EncodedSettings MemoryReader::encoded(const ScopeKey& key, bool json,
                                       std::chrono::steady_clock::time_point deadline) {
+  const std::string name = (json ? "j" : "b") + key.storage_key();
+  const std::uint64_t generation = state_->generation();
+  if (auto hit = encoded_.find(name, generation, wall_clock());
+      hit && reader_.is_alone() && state_->generation() == generation)
+    return hit;
   const std::vector<std::string> keys = chain_keys(key);
   const auto read = cached(keys, deadline);
-  const std::string name = (json ? "j" : "b") + keys.back();
   if (read)
-    if (auto hit = encoded_.find(name, read->latest, wall_clock())) return hit;
+    if (auto hit = encoded_.find(name, *read, wall_clock())) return hit;
   const ChainState scopes =
       chain_state(read ? parse_all(keys, *read) : table_.fetch(keys, deadline));
   const Resolution resolution = resolve(levels_of(scopes), wall_clock());
   EncodedSettings result = encode_settings(resolution, json);
-  if (read) encoded_.keep(name, read->latest, resolution, result);
+  if (read) encoded_.keep(name, *read, resolution, result);
   return result;
 }
 

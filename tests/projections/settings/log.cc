@@ -47,17 +47,20 @@ Command command_of(std::vector<NewEvent> events) {
 }
 
 SequencerOptions options_of(const TestDatabase& database,
-                            std::shared_ptr<LogState> state = SequencerOptions().state) {
+                            std::shared_ptr<LogState> state = SequencerOptions().state,
+                            bool owns_database = false) {
   SequencerOptions options;
   options.conninfo = database.app();
   options.state = std::move(state);
+  options.owns_database = owns_database;
   return options;
 }
 
 }  // namespace
 
-SettingsLog::SettingsLog()
-    : owner(database.owner()), sequencer(options_of(database, state), writing_kinds()) {}
+SettingsLog::SettingsLog(bool owns_database)
+    : owner(database.owner()),
+      sequencer(options_of(database, state, owns_database), writing_kinds()) {}
 
 std::unique_ptr<Sequencer> SettingsLog::another_sequencer() const {
   return std::make_unique<Sequencer>(options_of(database), writing_kinds());

@@ -12,7 +12,7 @@ namespace writ {
 
 /// A log whose commands are the events that they append, with the settings projection.
 struct SettingsLog {
-  SettingsLog();
+  explicit SettingsLog(bool owns_database = false);
 
   /// Appends all events in one transaction, as one command. Throws what the sequencer throws.
   Accepted write(std::vector<NewEvent> events);

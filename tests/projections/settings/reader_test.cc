@@ -75,6 +75,33 @@ BOOST_AUTO_TEST_CASE(encoded_settings_are_reused_until_a_broader_scope_changes) 
   BOOST_TEST(cached.expired());
 }
 
+BOOST_AUTO_TEST_CASE(the_only_writer_serves_encoded_settings_until_anybody_writes) {
+  SettingsLog own(true);
+  LoneWriter lone(own.database.app());
+  ConnectionPool connections(own.database.app(), 2, [](Connection& connection) {
+    prepare_settings_queries(connection);
+    prepare_state_query(connection);
+  });
+  StateReader states(own.state, connections, &lone);
+  MemoryReader alone(own.state, states, connections, 1);
+  const auto read = [&] { return alone.encoded({"d", "p"}, true, steady_clock::now() + kLong); };
+  const auto serves = [&](const std::string& queue) {
+    BOOST_TEST(read()->find(queue) != std::string::npos);
+    BOOST_TEST(wait_until([&] { return read() == read(); }));
+  };
+  own.write({created("v1:::", queue_json("from-instance"))});
+  serves("from-instance");
+  BOOST_TEST(wait_until([&] { return states.is_alone(); }));
+  own.write({created("v1::d:", queue_json("from-domain"))});
+  serves("from-domain");
+
+  own.owner.exec(
+      "SELECT pg_terminate_backend(pid, 5000) FROM pg_locks WHERE locktype = 'advisory' AND "
+      "database = (SELECT oid FROM pg_database WHERE datname = current_database())");
+  write(*own.another_sequencer(), {created("v1::d:p", queue_json("from-project"))});
+  serves("from-project");
+}
+
 BOOST_AUTO_TEST_CASE(a_cache_miss_fetches_records_and_guards_in_one_query) {
   PostgresProxy proxy;
   ConnectionPool counted(database.app() + " host=" + proxy.host() + " port=5432", 1,
