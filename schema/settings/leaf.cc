@@ -1,7 +1,5 @@
 #include "schema/settings/leaf.h"
 
-#include <unordered_map>
-
 namespace writ {
 namespace {
 
@@ -31,17 +29,18 @@ bool LeafShape::is_string_map() const {
   return value->message_type() == flyteidl2::settings::StringMap::descriptor();
 }
 
-namespace {
-
-std::optional<LeafShape> find_shape(const pb::Descriptor& type) {
+std::optional<LeafShape> leaf_shape(const pb::Descriptor& type) {
+  static const auto* const kState = flyteidl2::settings::SettingState_descriptor();
+  static const auto* const kLevel = flyteidl2::settings::ScopeLevel_descriptor();
   if (type.field_count() != 3) return std::nullopt;
   LeafShape shape{};
   for (int i = 0; i < 3; ++i) {
     const pb::FieldDescriptor* field = type.field(i);
     if (field->is_repeated()) return std::nullopt;
-    if (field->enum_type() == flyteidl2::settings::SettingState_descriptor()) {
+    const pb::EnumDescriptor* const enum_type = field->enum_type();
+    if (enum_type == kState) {
       shape.state = field;
-    } else if (field->enum_type() == flyteidl2::settings::ScopeLevel_descriptor()) {
+    } else if (enum_type == kLevel) {
       shape.scope_level = field;
     } else {
       shape.value = field;
@@ -49,16 +48,6 @@ std::optional<LeafShape> find_shape(const pb::Descriptor& type) {
   }
   if (!shape.state || !shape.scope_level || !shape.value) return std::nullopt;
   return shape;
-}
-
-}  // namespace
-
-std::optional<LeafShape> leaf_shape(const pb::Descriptor& type) {
-  // Called several times for every leaf of every request; there are a few dozen types.
-  thread_local std::unordered_map<const pb::Descriptor*, std::optional<LeafShape>> known;
-  const auto [found, added] = known.try_emplace(&type);
-  if (added) found->second = find_shape(type);
-  return found->second;
 }
 
 bool is_leaf(const pb::Descriptor& type) { return leaf_shape(type).has_value(); }
@@ -73,7 +62,7 @@ void for_each_leaf(const pb::Message& settings, const std::function<void(const L
 }
 
 LeafList::LeafList(const pb::Message& settings) {
-  leaves.reserve(12);
+  leaves.reserve(24);
   list_leaves(settings, "", this);
 }
 

@@ -68,7 +68,7 @@ RequestContext make_context(const HttpRequest& request, const RouterOptions& opt
   context.notes = notes;
   context.deadline = request.received + options.request_time;
   if (for_anybody) {
-    context.caller.name = anonymous_caller().name;
+    context.caller.name = kAnonymousName;
   } else {
     context.caller = options.identify(request);
   }
@@ -101,7 +101,7 @@ SharedPlaces::Place take_place(SharedPlaces* places, const std::string& what,
                                const RequestContext& context) {
   if (places == nullptr) return {};
   std::string caller = context.caller.name;
-  if (caller == anonymous_caller().name) caller.append(" ").append(context.http->peer);
+  if (caller == kAnonymousName) caller.append(" ").append(context.http->peer);
   auto place = places->take(caller, context.caller.may(Role::kAdmin, {}));
   if (place) return std::move(*place);
   context.notes->headers.emplace_back("Retry-After", "1");

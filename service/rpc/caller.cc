@@ -112,6 +112,8 @@ bool same_person(const Caller& one, const Caller& other) {
   return one.person == other.person || equals_ignore_case(one.person_name, other.person_name);
 }
 
-Caller anonymous_caller() { return {"anonymous", {{Role::kAdmin, RoleScope::everywhere()}}}; }
+Caller anonymous_caller() {
+  return {std::string(kAnonymousName), {{Role::kAdmin, RoleScope::everywhere()}}};
+}
 
 }  // namespace writ

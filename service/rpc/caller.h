@@ -97,5 +97,6 @@ bool same_person(const Caller& one, const Caller& other);
 
 /// Every caller of a server without authentication: `anonymous`, with all rights.
 Caller anonymous_caller();
+inline constexpr std::string_view kAnonymousName = "anonymous";
 
 }  // namespace writ
