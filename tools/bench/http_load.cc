@@ -352,6 +352,7 @@ Counts run(std::vector<Connection>& connections, double seconds,
       if (dropped || rejected ||
           (overload != nullptr && answer.find("\r\nConnection: close") != std::string::npos)) {
         ++(dropped ? counts.dropped : rejected ? counts.rejected : counts.answered);
+        if (!dropped && answer.starts_with("HTTP/1.1 20")) ++connection.version;
         close(std::exchange(connection.fd, -1));
         connection.in.clear();
         const auto retry = now + std::chrono::seconds(overload->back_off ? 1 : 0);
@@ -411,6 +412,7 @@ int measure(const Options& options) {
     connections[i].fd = connect_to(options);
     connections[i].number = static_cast<int>(i);
   }
+  const Options* const overload = options.overload ? &options : nullptr;
   std::mt19937 random(1);
   std::function<std::string(Connection&)> next;
   std::vector<std::string> gets;
@@ -421,7 +423,7 @@ int measure(const Options& options) {
     next = [&, i = options.skip](Connection&) mutable { return seed_request(options, i++); };
   } else if (options.kind == "update") {
     next = [&](Connection& connection) { return write_request(options, connection); };
-    run(connections, 0, next);  // one create each
+    run(connections, 0, next, overload);  // one create each
   } else if (options.kind == "patch") {
     next = [&](Connection& connection) { return patch_request(options, connection); };
     run(connections, 0, next);  // one create each
@@ -446,7 +448,7 @@ int measure(const Options& options) {
     };
   const double cpu_before = cpu_seconds();
   const auto begun = Clock::now();
-  Counts counts = run(connections, options.seconds, next, options.overload ? &options : nullptr);
+  Counts counts = run(connections, options.seconds, next, overload);
   const double took = std::chrono::duration<double>(Clock::now() - begun).count();
   for (const Connection& connection : connections) close(connection.fd);
   for (const int fd : idle) close(fd);
