@@ -84,8 +84,10 @@ void Socket::set_patience(milliseconds time) {
 }
 
 Transfer Socket::receive_patiently(char* to, std::size_t size) {
-  if (tls_) return receive(to, size, steady_clock::now() + patience_);
-  return receive_plain(fd_, to, size, 0);
+  if (!tls_) return receive_plain(fd_, to, size, 0);
+  const Deadline deadline = steady_clock::now() + patience_;
+  const Transfer first = tls_->receive(to, size, true);
+  return first.status == Status::kTimeout ? receive(to, size, deadline) : first;
 }
 
 Transfer Socket::receive(char* to, std::size_t size, Deadline deadline) {

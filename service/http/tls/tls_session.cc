@@ -1,12 +1,12 @@
 #include "service/http/tls/tls_session.h"
 
-#include <fcntl.h>
 #include <openssl/err.h>
 #include <openssl/ssl.h>
 #include <poll.h>
 #include <sys/socket.h>
 
 #include <new>
+#include <utility>
 
 namespace writ {
 namespace {
@@ -18,14 +18,51 @@ constexpr int kMostMessages = 64;
 }  // namespace
 
 TlsSession::TlsSession(SSL_CTX& context, int fd) : ssl_(SSL_new(&context), &SSL_free), fd_(fd) {
-  fcntl(fd, F_SETFL, O_NONBLOCK);
-  if (!ssl_ || SSL_set_fd(ssl_.get(), fd) != 1) throw std::bad_alloc();
+  BIO* const bio = ssl_ ? BIO_new(socket_method()) : nullptr;
+  if (bio == nullptr) throw std::bad_alloc();
+  BIO_set_data(bio, this);
+  BIO_set_init(bio, 1);
+  SSL_set_bio(ssl_.get(), bio, bio);
   SSL_set_accept_state(ssl_.get());
   SSL_set_msg_callback(ssl_.get(), &TlsSession::count_message);
   SSL_set_msg_callback_arg(ssl_.get(), this);
 }
 
 TlsSession::~TlsSession() = default;
+
+/// OpenSSL's own socket BIO cannot choose for each call whether to block.
+const BIO_METHOD* TlsSession::socket_method() {
+  static const BIO_METHOD* const method = [] {
+    BIO_METHOD* const made = BIO_meth_new(BIO_get_new_index() | BIO_TYPE_SOURCE_SINK, "socket");
+    if (made == nullptr) throw std::bad_alloc();
+    BIO_meth_set_read(made, &read_socket);
+    BIO_meth_set_write(made, &write_socket);
+    BIO_meth_set_ctrl(made, [](BIO* bio, int command, long, void*) -> long {
+      if (command == BIO_CTRL_EOF) return static_cast<TlsSession*>(BIO_get_data(bio))->eof_;
+      return command == BIO_CTRL_FLUSH;
+    });
+    return made;
+  }();
+  return method;
+}
+
+int TlsSession::read_socket(BIO* bio, char* to, int size) {
+  auto& self = *static_cast<TlsSession*>(BIO_get_data(bio));
+  const int flags = std::exchange(self.wait_, false) ? 0 : MSG_DONTWAIT;
+  const int moved = static_cast<int>(recv(self.fd_, to, size, flags));
+  BIO_clear_retry_flags(bio);
+  if (moved < 0 && BIO_sock_should_retry(moved) != 0) BIO_set_retry_read(bio);
+  self.eof_ = moved == 0;
+  return moved;
+}
+
+int TlsSession::write_socket(BIO* bio, const char* bytes, int size) {
+  const int fd = static_cast<TlsSession*>(BIO_get_data(bio))->fd_;
+  const int moved = static_cast<int>(::send(fd, bytes, size, MSG_DONTWAIT | MSG_NOSIGNAL));
+  BIO_clear_retry_flags(bio);
+  if (moved < 0 && BIO_sock_should_retry(moved) != 0) BIO_set_retry_write(bio);
+  return moved;
+}
 
 TlsSession::Handshake TlsSession::shake_hands(short* events) {
   ERR_clear_error();
@@ -41,10 +78,12 @@ TlsSession::Handshake TlsSession::shake_hands(short* events) {
   return plain ? Handshake::kPlainHttp : Handshake::kFailed;
 }
 
-Transfer TlsSession::receive(char* to, std::size_t size) {
+Transfer TlsSession::receive(char* to, std::size_t size, bool wait) {
   ERR_clear_error();
   std::size_t moved = 0;
+  wait_ = wait;
   const int returned = SSL_read_ex(ssl_.get(), to, size, &moved);
+  wait_ = false;
   return result(returned, moved);
 }
 

@@ -1,11 +1,13 @@
 #include <openssl/err.h>
 #include <openssl/ssl.h>
+#include <sys/socket.h>
 
 #include <boost/test/unit_test.hpp>
 
 #include <memory>
 #include <random>
 #include <string>
+#include <thread>
 #include <vector>
 
 #include "tests/service/http/hostile.h"
@@ -88,6 +90,22 @@ BOOST_AUTO_TEST_CASE(the_protocol_is_agreed_on) {
     SSL_set_alpn_protos(&tls, reinterpret_cast<const unsigned char*>("\x06unseen"), 7);
   }));
   BOOST_TEST(last_error() == "tlsv1 alert no application protocol");
+}
+
+BOOST_AUTO_TEST_CASE(a_record_that_arrives_byte_by_byte_does_not_extend_the_idle_time) {
+  HttpServerOptions options;
+  options.idle_time = milliseconds(300);
+  ReferenceServer server(options);
+  RawClient client(server.port());
+  BOOST_REQUIRE(client.exchange(get("/hello")).status == 200);
+  const std::string record = std::string("\x17\x03\x03\x10\x00", 5) + std::string(200, 'x');
+  std::size_t sent = 0;
+  while (sent < record.size() &&
+         send(SSL_get_fd(client.tls()), &record[sent], 1, MSG_NOSIGNAL) == 1) {
+    ++sent;
+    std::this_thread::sleep_for(milliseconds(50));
+  }
+  BOOST_TEST(sent < record.size());
 }
 
 BOOST_AUTO_TEST_CASE(plain_http_is_told_to_use_https) {
