@@ -31,9 +31,22 @@ struct Creators {
     }
   }
 
-  /// A process that has cached no note.
-  ResourceProcess restarted() const { return {database, notes("{}")}; }
+  /// A new process that has written, so it needs no lock, but has cached none of the earlier notes.
+  std::unique_ptr<ResourceProcess> restarted() {
+    // It would cache the events of a shorter log.
+    while (fillers < 300) BOOST_REQUIRE(create(one, fresh_names(100)) == 201);
+    auto process = std::make_unique<ResourceProcess>(database, notes("{}"));
+    BOOST_REQUIRE(create(*process, fresh_names(1)) == 201);
+    return process;
+  }
 
+  std::vector<std::string> fresh_names(std::size_t count) {
+    std::vector<std::string> names(count);
+    for (std::string& name : names) name = "filler" + std::to_string(fillers++);
+    return names;
+  }
+
+  int fillers = 0;
   TestDatabase database;
   PostgresProxy proxy;
   ResourceProcess one{database, notes("{}"), false, {}, {}, proxy.host()};
@@ -47,7 +60,7 @@ BOOST_AUTO_TEST_CASE(is_one_round_trip) {
   BOOST_TEST(create(one, {"first"}) == 201);
   BOOST_TEST(create(one, {"second"}) == 201);
   const std::uint64_t before = proxy.round_trips();
-  for (int i = 0; i < 20; ++i) BOOST_TEST(create(one, {"n" + std::to_string(i)}) == 201);
+  for (int i = 0; i < 20; ++i) BOOST_TEST(create(one, fresh_names(1)) == 201);
   BOOST_TEST(proxy.round_trips() - before < 30u);  // the idle probe may add some
   BOOST_TEST(one.finding() == "");
 }
@@ -57,10 +70,9 @@ BOOST_AUTO_TEST_CASE(is_a_conflict_if_the_name_is_taken_whatever_else_is_wrong) 
   // Too large to be loaded with others.
   BOOST_TEST(create(one, {"large"}, '"' + std::string(kMostLoaded + 1, 'x') + '"') == 201);
   for (const std::string name : {"small", "large"}) {
-    ResourceProcess valid = restarted(), invalid = restarted(), dry = restarted();
-    BOOST_TEST(create(valid, {"free", name}) == 409);
-    BOOST_TEST(create(invalid, {name}, "5") == 409);
-    BOOST_TEST(create(dry, {name}, "\"\"", true) == 409);
+    BOOST_TEST(create(*restarted(), {"free", name}) == 409);
+    BOOST_TEST(create(*restarted(), {name}, "5") == 409);
+    BOOST_TEST(create(*restarted(), {name}, "\"\"", true) == 409);
   }
   BOOST_TEST(create(one, {"free"}, "5") == 422);
   BOOST_TEST(create(one, {"free"}) == 201);
@@ -70,8 +82,7 @@ BOOST_AUTO_TEST_CASE(is_a_conflict_if_the_name_is_taken_whatever_else_is_wrong) 
 BOOST_AUTO_TEST_CASE(continues_the_stream_of_a_deleted_object) {
   one.write({{"again", "", ""}});
   one.write({{"again", "", "", true}});
-  ResourceProcess other = restarted();
-  BOOST_TEST(create(other, {"again"}) == 201);
+  BOOST_TEST(create(*restarted(), {"again"}) == 201);
   BOOST_TEST(create(one, {"again"}) == 409);
   BOOST_TEST(one.finding() == "");
 }
