@@ -8,6 +8,7 @@
 
 #include <cerrno>
 #include <condition_variable>
+#include <csignal>
 #include <cstring>
 #include <deque>
 #include <mutex>
@@ -111,6 +112,8 @@ class HttpServer::Impl {
       listeners_.push_back(open_listener(address, kBacklog));
       setsockopt(listeners_.back(), SOL_SOCKET, SO_SNDBUF, &kSendBuffer, sizeof kSendBuffer);
     }
+    // For TLS clients in this process: OpenSSL writes without MSG_NOSIGNAL.
+    if (environment_.options.certificate) std::signal(SIGPIPE, SIG_IGN);
     wake_ = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
     acceptor_ = std::thread([this] { accept_connections(); });
   }

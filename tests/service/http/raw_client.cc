@@ -9,7 +9,6 @@
 #include <unistd.h>
 
 #include <algorithm>
-#include <csignal>
 #include <stdexcept>
 
 #include "service/http/message/head.h"
@@ -63,7 +62,6 @@ bool RawClient::begin_tls(const std::function<void(SSL&)>& prepare) {
   // So that the client does not wait for a session ticket.
   SSL_CTX_clear_mode(context.get(), SSL_MODE_AUTO_RETRY);
   tls_.reset(SSL_new(context.get()));
-  std::signal(SIGPIPE, SIG_IGN);  // OpenSSL writes without MSG_NOSIGNAL
   SSL_set_fd(tls_.get(), fd_);
   // If the system prefers a larger curve, a handshake takes ten times as long.
   SSL_set1_groups_list(tls_.get(), "X25519:P-256");
