@@ -170,9 +170,8 @@ PreparedWrite ResourceService::prepare_here(const RequestContext& context,
     bool assumed = false;
     try {
       ReaderHere reader(events_, pool_, context);
-      for (const ResourceOperation& operation : write.operations)
-        if (optimistic && operation.verb == ResourceOperation::Verb::kCreate)
-          assumed |= reader.assume_absent(resource_stream(write.instance, operation.about()));
+      assumed = optimistic && reader.assume_absent(resource_stream(
+                                  write.instance, write.operations.front().about()));
       const ReserveMemory reserve = [&](std::size_t bytes) { reader.reserve_growth(bytes); };
       PrepareResult result = prepare(write, definitions, reader, batching, reserve);
       while (std::holds_alternative<CacheMiss>(result)) {
@@ -242,13 +241,16 @@ ResourceService::Written ResourceService::write(
   WriteBatching batching;
   const bool is_manifest = check_manifest_access(context, *definitions, write->operations);
   bool may_insist = !is_manifest;
+  // Names are usually free, and the append checks that. But a manifest builds indexes before then,
+  // and the sequencer could not bound the memory for many names that are taken.
+  const bool optimistic = !dry_run && !is_manifest && write->operations.size() == 1 &&
+                          write->operations.front().verb == ResourceOperation::Verb::kCreate;
   for (int tried = 0;; ++tried) {
     const std::chrono::nanoseconds begun = processor_time();
-    // Names are usually free, and the append checks that. A manifest builds indexes before then.
-    const bool optimistic = tried == 0 && !dry_run && !is_manifest;
     const auto body = std::make_shared<ResourceCommand>(ResourceCommand{
-        write, definitions, prepare_here(context, *write, *definitions, batching, optimistic),
-        false, dry_run, batching});
+        write, definitions,
+        prepare_here(context, *write, *definitions, batching, optimistic && tried == 0), false,
+        dry_run, batching});
     body->insist = may_insist && tried >= kTries && processor_time() - begun < kMostWork;
     Command command = command_of(context, body);
     std::optional<ManifestWrite> manifest;

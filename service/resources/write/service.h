@@ -114,7 +114,7 @@ class ResourceService {
                                                         const ResourceType& type,
                                                         const std::string& stream);
   std::shared_ptr<const RecentTotals> recent_totals(const RequestContext& context);
-  /// `optimistic`: uncached names of new objects are taken to be free.
+  /// `optimistic`: the write is one create, and its name is taken to be free unless it is cached.
   PreparedWrite prepare_here(const RequestContext& context, const ResourceWrite& write,
                              const Definitions& definitions, WriteBatching& batching,
                              bool optimistic);

@@ -70,6 +70,7 @@ BOOST_AUTO_TEST_CASE(is_a_conflict_if_the_name_is_taken_whatever_else_is_wrong) 
   // Too large to be loaded with others.
   BOOST_TEST(create(one, {"large"}, '"' + std::string(kMostLoaded + 1, 'x') + '"') == 201);
   for (const std::string name : {"small", "large"}) {
+    BOOST_TEST(create(*restarted(), {name}) == 409);
     BOOST_TEST(create(*restarted(), {"free", name}) == 409);
     BOOST_TEST(create(*restarted(), {name}, "5") == 409);
     BOOST_TEST(create(*restarted(), {name}, "\"\"", true) == 409);
