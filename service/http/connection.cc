@@ -42,6 +42,16 @@ void HttpConnection::evict() {
   }
 }
 
+void HttpConnection::evict_with_grace() {
+  in_grace_ = true;
+  state_.evict();
+}
+
+void HttpConnection::end_grace() {
+  in_grace_ = false;
+  if (!handshaking_) socket_.shut_reading();
+}
+
 void HttpConnection::reject() {
   rejected_ = true;
   state_.evict();
@@ -81,7 +91,8 @@ HttpConnection::Outcome HttpConnection::begin_tls() {
     const bool first = readable && !handshaking_.exchange(true);
     if (!state_.evicted()) return true;
     if (!grace) grace = steady_clock::now() + kLinger / 2;
-    return (!first || rejected_) && !environment_.stopping && steady_clock::now() < *grace;
+    return (!first || rejected_ || in_grace_) && !environment_.stopping &&
+           steady_clock::now() < *grace;
   };
   const auto handshake = socket_.begin_tls(*context, environment_.handshake_turn, deadline, go_on);
   handshaking_ = false;
@@ -104,7 +115,8 @@ HttpConnection::Outcome HttpConnection::serve_request() {
   state_.enter(ConnectionState::Phase::kIdle);
   // Check this after setting the phase. `stop` sets the flag before it checks the phases, so one of
   // the two sees the other.
-  if (environment_.stopping.load() || (state_.evicted() && answered_)) return Outcome::kNoRequest;
+  if (environment_.stopping.load() || (state_.evicted() && answered_ && !in_grace_))
+    return Outcome::kNoRequest;
   request_.body = {};
   request_.missing = HttpRequest::Missing::kNothing;
   request_.memory = &environment_.memory;

@@ -25,6 +25,10 @@ class HttpConnection {
 
   /// Ends the connection soon. A request that has not started gets 503, unless the server stops.
   void evict();
+  /// Evicts an idle connection, but until `end_grace` it waits for a request to reject. A client
+  /// whose write fails would never read the 503.
+  void evict_with_grace();
+  void end_grace();
   /// Call it before `serve`: the client gets only 503, or GOAWAY with HTTP/2.
   void reject();
   bool rejected() const { return rejected_; }
@@ -47,7 +51,7 @@ class HttpConnection {
   HttpRequest request_;
   RequestReader reader_;
   AnswerWriter writer_;
-  std::atomic<bool> handshaking_ = false;
+  std::atomic<bool> handshaking_ = false, in_grace_ = false;
   bool rejected_ = false;
   bool answered_ = false;  // at least one request
 };

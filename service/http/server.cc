@@ -36,8 +36,11 @@ constexpr int kBacklog = 4096;
 constexpr int kSendBuffer = 256 * 1024;
 // Evicted connections that are not gone yet, beyond the limit.
 constexpr std::size_t kLeaving = 64;
+// Of those, the ones that may wait for a request. The others leave at once.
+constexpr std::size_t kMostInGrace = kLeaving / 2;
 constexpr milliseconds kRefusedLinger{500};
 constexpr std::size_t kMostRefused = 128;
+constexpr milliseconds kGraceCheck{50};
 constexpr milliseconds kOutOfFiles{20};
 
 std::string peer_text(const sockaddr_storage& name) {
@@ -166,7 +169,8 @@ class HttpServer::Impl {
     for (const int listener : listeners_) entries.push_back({listener, POLLIN, 0});
     bool out_of_files = false;
     while (true) {
-      const int wait = refused.sweep();
+      const int refused_wait = refused.sweep();
+      const int wait = end_overdue_grace() ? static_cast<int>(kGraceCheck.count()) : refused_wait;
       if (out_of_files) {
         poll(entries.data(), 1, static_cast<int>(kOutOfFiles.count()));
       } else {
@@ -196,7 +200,7 @@ class HttpServer::Impl {
         admit(fd, peer_text(name), tls, refused);
       } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
         const std::lock_guard lock(mutex_);
-        evict_one();
+        evict_one(false);
         return false;
       } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
         return true;
@@ -241,6 +245,7 @@ class HttpServer::Impl {
     {
       const std::lock_guard lock(mutex_);
       connections_.erase(connection);
+      in_grace_.erase(connection);
       if (connection->rejected()) --rejected_;
       if (connections_.empty()) all_gone_.notify_all();
     }
@@ -254,13 +259,14 @@ class HttpServer::Impl {
     for (const HttpConnection* connection : connections_)
       staying += connection->state().evicted() ? 0 : 1;
     if (staying < limit) return connections_.size() - rejected_ < limit + kLeaving;
-    return connections_.size() - rejected_ < limit + kLeaving && evict_one();
+    return connections_.size() - rejected_ < limit + kLeaving &&
+           evict_one(in_grace_.size() < kMostInGrace);
   }
 
   // Closes the connection with the least to lose. If there are several: one of the peer that has
   // more than half of all places, and of those the one that has kept us waiting longest. False when
   // none may be closed.
-  bool evict_one() {
+  bool evict_one(bool may_wait) {
     using Claim = std::tuple<ConnectionState::Stake, bool, Deadline>;
     const Deadline now = steady_clock::now();
     const std::string crowding = crowding_peer();
@@ -275,9 +281,24 @@ class HttpServer::Impl {
       least_claim = claim;
     }
     if (least == nullptr) return false;
-    least->evict();
+    if (may_wait && std::get<0>(least_claim) == ConnectionState::Stake::kFirstWord) {
+      least->evict_with_grace();
+      in_grace_[least] = now + environment_.options.crowded_time;
+    } else {
+      least->evict();
+    }
     ++counts_.evicted;
     return true;
+  }
+
+  // Returns whether any connection is still in its grace period.
+  bool end_overdue_grace() {
+    const std::lock_guard lock(mutex_);
+    std::erase_if(in_grace_, [now = steady_clock::now()](const auto& entry) {
+      if (entry.second <= now) entry.first->end_grace();
+      return entry.second <= now;
+    });
+    return !in_grace_.empty();
   }
 
   // The peer that holds more than half of all places; "" when none does.
@@ -315,6 +336,7 @@ class HttpServer::Impl {
   mutable std::mutex mutex_;
   std::condition_variable all_gone_;
   std::unordered_set<HttpConnection*> connections_;
+  std::unordered_map<HttpConnection*, Deadline> in_grace_;
   std::size_t rejected_ = 0;  // of those, TLS connections that only get their 503
   HttpServerState counts_;
   ConnectionThreads threads_;  // last: its threads use the rest

@@ -2,6 +2,7 @@
 
 #include <boost/test/unit_test.hpp>
 
+#include <deque>
 #include <memory>
 #include <string>
 #include <thread>
@@ -99,6 +100,41 @@ BOOST_AUTO_TEST_CASE(an_idle_connection_gives_way_to_a_new_one) {
   BOOST_TEST(second.exchange(get("/hello")).status == 200);
   BOOST_TEST(third.exchange(get("/hello")).status == 200);
   BOOST_TEST(full.server().state().evicted == 1U);
+}
+
+// Many clients write head and body apart, and read nothing after a write has failed.
+BOOST_AUTO_TEST_CASE(a_client_that_was_about_to_send_when_it_was_evicted_gets_its_503) {
+  for (const bool reused : {false, true}) BOOST_TEST_CONTEXT("reused " << reused) {
+      HttpServerOptions options = few_connections(1);
+      options.crowded_time = seconds(30);
+      ReferenceServer full(options);
+      RawClient client(full.port());
+      if (reused) BOOST_TEST(client.exchange(get("/hello")).status == 200);
+      BOOST_TEST(idle_connections_become(full.server(), 1));
+      BOOST_TEST(RawClient(full.port()).exchange(get("/hello")).status == 200);
+      BOOST_TEST(full.server().state().evicted == 1U);
+      BOOST_TEST(client.send("POST /hello HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n"));
+      for (const char* piece : {"a", "b"}) {
+        std::this_thread::sleep_for(milliseconds(20));
+        BOOST_TEST(client.send(piece));
+      }
+      BOOST_TEST(client.receive().header("Retry-After") == "1");
+    }
+}
+
+BOOST_AUTO_TEST_CASE(evicted_clients_that_stay_silent_hold_few_connections) {
+  HttpServerOptions options = few_connections(1);
+  options.crowded_time = seconds(30);
+  ReferenceServer full(options);
+  std::deque<RawClient> silent;
+  for (std::size_t i = 0; i < 100; ++i) {
+    BOOST_TEST(silent.emplace_back(full.port()).exchange(get("/hello")).status == 200);
+    BOOST_REQUIRE(wait_until([&] {
+      const HttpServerState state = full.server().state();
+      return state.connections == std::min<std::size_t>(i + 1, 33) &&
+             state.idle == state.connections;
+    }));
+  }
 }
 
 BOOST_AUTO_TEST_CASE(when_all_connections_are_busy_a_new_one_is_told_to_come_back) {
