@@ -106,8 +106,8 @@ class Batch final : public Reader {
   AppendPoint before_, after_;  // after_: of what is written
   Timestamp now_{};
   Position next_position_;
-  Position
-      earliest_;  // from this head to `before_`, the cache is right wherever `latest_` is silent
+  // The oldest cached head that may be read. `latest_` has all changes from there to `before_`.
+  Position earliest_;
   std::vector<CommandResult> results_;
 
   std::unordered_map<std::string, Latest> latest_;

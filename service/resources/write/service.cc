@@ -119,7 +119,6 @@ Command command_of(const RequestContext& context, const std::shared_ptr<Resource
                   kBatchBytesPerEntry * std::min(body->prepared.index_cost, kMaxEntriesPerCommit);
   for (const NewEvent& event : body->prepared.events) command.bytes += event.payload.size();
   command.body = body;
-  command.cheap = !body->insist && body->declared.empty() && body->prepared.events.size() <= 1;
   command.actor = context.caller.name;
   command.deadline = context.deadline;
   if (body->dry_run) return command;  // the rest is for the log
@@ -253,6 +252,7 @@ ResourceService::Written ResourceService::write(
         dry_run, batching});
     body->insist = may_insist && tried >= kTries && processor_time() - begun < kMostWork;
     Command command = command_of(context, body);
+    command.cheap = !is_manifest && !body->insist && body->prepared.events.size() <= 1;
     std::optional<ManifestWrite> manifest;
     if (is_manifest && !body->prepared.refusal) {
       manifest.emplace(types_, events_, context, write->operations.front(),
