@@ -34,6 +34,10 @@ endforeach()
 # The program is build/<preset>/writ, not below tools/.
 add_executable(writ main.cc)
 target_link_libraries(writ PRIVATE writ_program)
+if(NOT WRIT_SANITIZE)  # sanitizers bring their own allocator
+  pkg_check_modules(TCMALLOC REQUIRED IMPORTED_TARGET libtcmalloc_minimal)
+  target_link_libraries(writ PRIVATE PkgConfig::TCMALLOC)
+endif()
 set_target_properties(writ PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR})
 
 # Compiles headers alone, to prove that each includes what it needs. A source proves that by including its own header first

@@ -27,8 +27,7 @@ std::size_t ChainCache::Hash::operator()(const ChainState& chain) const {
 }
 
 std::shared_ptr<const ResolvedChain> ChainCache::find(const ChainState& chain, Instant now) {
-  constexpr std::size_t kChainBytes = 4096, kConstraintBytes = 320;
-  constexpr std::size_t kParsedPerByte = 6;  // of the record, and of what was merged
+  constexpr std::size_t kChainBytes = 1024;
   {
     const std::scoped_lock lock(mutex_);
     if (const auto* kept = kept_.find(chain))
@@ -37,12 +36,11 @@ std::shared_ptr<const ResolvedChain> ChainCache::find(const ChainState& chain, I
   }
   const auto made = std::make_shared<ResolvedChain>(
       ResolvedChain{chain, resolve(levels_of(chain), now), kChainBytes});
-  for (const auto& [record, guard] : chain) {
-    if (record) made->bytes += record->settings.ByteSizeLong() * kParsedPerByte;
-    if (guard) made->bytes += guard->guard.ByteSizeLong();
-  }
+  made->bytes += made->resolution.settings.SpaceUsedLong();
   for (const auto& constraint : made->resolution.constraints)
-    made->bytes += kConstraintBytes + constraint.ByteSizeLong();
+    made->bytes += constraint.SpaceUsedLong();
+  for (const auto& [record, guard] : chain)
+    made->bytes += (record ? record->bytes : 0) + (guard ? guard->bytes : 0);
   const std::scoped_lock lock(mutex_);
   kept_.keep(chain, made, made->bytes);
   return made;

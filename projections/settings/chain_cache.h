@@ -40,7 +40,7 @@ struct ResolvedChain {
 class ChainCache {
  public:
   /// Keeps about `capacity` bytes.
-  explicit ChainCache(std::size_t capacity = std::size_t{32} << 20) : kept_(capacity) {}
+  explicit ChainCache(std::size_t capacity) : kept_(capacity) {}
 
   std::shared_ptr<const ResolvedChain> find(const ChainState& chain, Instant now);
   void forget();

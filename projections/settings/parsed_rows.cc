@@ -7,12 +7,15 @@
 namespace writ {
 namespace {
 
-constexpr std::size_t kBytesPerByte = 4;  // of text: that and the messages
-constexpr std::size_t kBytesPerRow = 1024;
+constexpr std::size_t kBytesPerRow = 512;
 
 /// Reads every field once: protobuf completes maps when they are first read, and that must happen
-/// before other threads read them too.
-void finish(const StoredSettings& stored) { (void)stored.settings.ByteSizeLong(); }
+/// before other threads read them too. Returns the memory used, which the text does not predict: a
+/// short map entry takes twenty times its length.
+std::size_t finish(const google::protobuf::Message& message) {
+  (void)message.ByteSizeLong();
+  return message.SpaceUsedLong();
+}
 
 /// A row of our own table. One that cannot be read is a broken table, not a bad request.
 std::shared_ptr<const StoredSettings> parsed(const std::string& key, std::int64_t version,
@@ -23,7 +26,7 @@ std::shared_ptr<const StoredSettings> parsed(const std::string& key, std::int64_
     throw CorruptLog("the settings row " + key + " cannot be read: " + read.error->message());
   stored->version = version;
   stored->has_newer = !read.unknown_fields.empty();
-  finish(*stored);
+  stored->bytes = finish(stored->settings);
   return stored;
 }
 
@@ -52,9 +55,9 @@ std::shared_ptr<const StoredGuard> ParsedRows::parse_guard(const std::string& st
     if (kept != nullptr && kept->guard->version == version && kept->text == text)
       return kept->guard;
   }
-  const auto stored = std::make_shared<const StoredGuard>(
-      StoredGuard{parse_policy<guard::v1::Guard>(text), version});
-  (void)stored->guard.ByteSizeLong();  // see finish
+  const auto stored =
+      std::make_shared<StoredGuard>(StoredGuard{parse_policy<guard::v1::Guard>(text), version});
+  stored->bytes = finish(stored->guard);
   keep(stream, {text, nullptr, stored});
   return stored;
 }
@@ -65,7 +68,8 @@ void ParsedRows::forget() {
 }
 
 void ParsedRows::keep(const std::string& key, Parsed parsed) {
-  const std::size_t weight = kBytesPerRow + parsed.text.size() * kBytesPerByte;
+  const std::size_t weight = kBytesPerRow + parsed.text.size() +
+                             (parsed.stored ? parsed.stored->bytes : parsed.guard->bytes);
   const std::scoped_lock lock(mutex_);
   kept_.keep(key, std::move(parsed), weight);
 }

@@ -17,11 +17,13 @@ struct StoredSettings {
   flyteidl2::settings::Settings settings;
   std::int64_t version;
   bool has_newer = false;  ///< A newer program stored a setting that this one does not know.
+  std::size_t bytes = 0;   ///< Memory, if it is from ParsedRows.
 };
 
 struct StoredGuard {
   guard::v1::Guard guard;
   std::int64_t version = 0;
+  std::size_t bytes = 0;  ///< Memory, if it is from ParsedRows.
 };
 
 /// Parses records and guards, and does not parse one again while it stays the same. It compares the

@@ -136,9 +136,10 @@ struct TableReader::Question : SharedQueries::Question {
   Found found;
 };
 
-TableReader::TableReader(ConnectionPool& pool, std::size_t queries, std::size_t parsed_bytes)
-    : pool_(pool),
-      parsed_(parsed_bytes),
+TableReader::TableReader(ConnectionPool& pool, std::size_t queries, const ReaderCaches& caches)
+    : SettingsReader(caches),
+      pool_(pool),
+      parsed_(caches.parsed),
       queries_(queries, kMostReads,
                [this](const auto& questions, auto deadline) { run(questions, deadline); }) {}
 

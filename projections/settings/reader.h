@@ -17,9 +17,18 @@
 
 namespace writ {
 
+/// The capacities of a reader's caches, in bytes.
+struct ReaderCaches {
+  std::size_t parsed = 16 << 20;
+  std::size_t chains = 16 << 20;
+  std::size_t encoded = 16 << 20;
+};
+
 /// Reads what scopes store. Each read sees every change that was answered before it. Thread-safe.
 class SettingsReader {
  public:
+  explicit SettingsReader(const ReaderCaches& caches)
+      : parsed_events_(std::make_shared<ParsedRows>(caches.parsed)), chains_(caches.chains) {}
   virtual ~SettingsReader() = default;
 
   /// The records and guards of some keys, in their order, null where there is no record; and the
@@ -56,7 +65,7 @@ class SettingsReader {
   virtual void forget();
 
  private:
-  const std::shared_ptr<ParsedRows> parsed_events_ = std::make_shared<ParsedRows>();
+  const std::shared_ptr<ParsedRows> parsed_events_;
   ChainCache chains_;
 };
 
@@ -64,7 +73,7 @@ class SettingsReader {
 class TableReader final : public SettingsReader {
  public:
   /// At most `queries` run at once, each on a connection of `pool`, which must lend that many.
-  TableReader(ConnectionPool& pool, std::size_t queries, std::size_t parsed_bytes = 32 << 20);
+  TableReader(ConnectionPool& pool, std::size_t queries, const ReaderCaches& caches = {});
 
   Found fetch(const std::vector<std::string>& keys,
               std::chrono::steady_clock::time_point deadline) override;
@@ -84,13 +93,14 @@ class TableReader final : public SettingsReader {
 /// cache in the background. Under StaleReads, a miss loads from the log instead.
 class MemoryReader final : public SettingsReader {
  public:
-  /// `pool` and `queries` are as for TableReader. `encoded_bytes` bounds the cache of `encoded`.
+  /// `pool` and `queries` are as for TableReader.
   MemoryReader(std::shared_ptr<LogState> state, StateReader& reader, ConnectionPool& pool,
-               std::size_t queries, std::size_t encoded_bytes = 32 << 20)
-      : state_(std::move(state)),
+               std::size_t queries, const ReaderCaches& caches = {})
+      : SettingsReader(caches),
+        state_(std::move(state)),
         reader_(reader),
-        table_(pool, queries, 4 << 20),
-        encoded_(encoded_bytes),
+        table_(pool, queries, {.parsed = caches.parsed / 4}),
+        encoded_(caches.encoded),
         warmer_(reader) {}
 
   Found fetch(const std::vector<std::string>& keys,

@@ -28,7 +28,7 @@ struct ServerOptions {
   bool accept_clock = false;      ///< Append although the database's clock leapt ahead.
   std::size_t read_connections = 8;
   std::size_t max_connections = 1024;
-  std::size_t state_memory_bytes = 256 * 1024 * 1024;  ///< For the newest events, in memory.
+  std::size_t state_memory_bytes = 256 * 1024 * 1024;  ///< See CacheBudget.
   std::string read_from = "memory";                    ///< Or "table".
   std::size_t batch_limit = 256;                       ///< Commands in one transaction.
   std::size_t max_body_bytes = kDefaultBodyBytes;      ///< Of a request, decompressed.

@@ -1,5 +1,6 @@
 #include "service/app/parts.h"
 
+#include <algorithm>
 #include <condition_variable>
 #include <mutex>
 #include "events/database/migrator.h"
@@ -18,6 +19,19 @@ namespace {
 
 constexpr std::size_t kAuditConnections = 4;  // questions about the past at a time
 constexpr std::chrono::milliseconds kLookForTokens{500};
+
+/// Every cache that grows with the number of scopes has its part of --state-memory-bytes.
+struct CacheBudget {
+  explicit CacheBudget(const ServerOptions& options)
+      : part(options.state_memory_bytes / 16), derived(std::max<std::size_t>(part, 1 << 20)) {}
+
+  const std::size_t part;
+  const std::size_t derived;  ///< Parsing and resolving stay cached where events are not.
+  const std::size_t events = 9 * part;
+  const ReaderCaches reader{.parsed = derived, .chains = derived, .encoded = 3 * part};
+  const std::size_t runs = derived;
+  const std::size_t origins = derived;
+};
 
 void prepare_reads(Connection& connection) {
   connection.exec(kByIndex);
@@ -109,15 +123,16 @@ std::unique_ptr<ContinuousCheck> continuous_check(const ServerOptions& options,
 
 Newest::Newest(const ServerOptions& options, const std::string& conninfo, bool private_database)
     : pool(conninfo, options.read_connections, prepare_reads),
-      state(std::make_shared<LogState>(options.state_memory_bytes / 4 * 3)),
+      state(std::make_shared<LogState>(CacheBudget(options).events)),
       owned(private_database ? std::make_unique<LoneWriter>(conninfo) : nullptr),
       events(state, pool, owned.get()) {
   if (owned) owned->hold();  // before anybody else can write
+  const ReaderCaches caches = CacheBudget(options).reader;
   if (options.read_from == "table")
-    settings = std::make_unique<TableReader>(pool, options.read_connections);
+    settings = std::make_unique<TableReader>(pool, options.read_connections, caches);
   else
-    settings = std::make_unique<MemoryReader>(state, events, pool, options.read_connections,
-                                              options.state_memory_bytes / 4);
+    settings =
+        std::make_unique<MemoryReader>(state, events, pool, options.read_connections, caches);
 }
 
 Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string conninfo,
@@ -147,8 +162,8 @@ Parts::Parts(const ServerOptions& options, const ServerHost& host, std::string c
           [this](const std::string& why) { sequencer.stop_writing(why + kWayOn); }, to_warn(log)),
       audit({audit_pool, sequencer, changed_paths, stream_kinds(), resources}),
       expiries(sequencer, audit_pool, follower),
-      origins(audit_pool, changed_paths),
-      apply({*newest.settings, audit_pool, origins}),
+      origins(audit_pool, changed_paths, CacheBudget(options).origins),
+      apply({*newest.settings, audit_pool, origins}, CacheBudget(options).runs),
       feed(serving, stream_kinds(), follower),
       consumers{serving, follower, [this] { return sequencer.status().refuses; },
                 [&log](const std::string& line) { log.tell(line); }},

@@ -1,11 +1,10 @@
 #include "service/rpc/memory_reservation.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <atomic>
 
 #include "service/rpc/error.h"
+#include "service/rpc/free_memory.h"
 
 namespace writ {
 namespace {
@@ -20,14 +19,14 @@ MemoryReservation::MemoryReservation(const RequestContext* context)
       budget_(context == nullptr || context->http == nullptr ? nullptr : context->http->memory) {}
 
 MemoryReservation::~MemoryReservation() {
-  // Otherwise each of malloc's arenas keeps the many small blocks of a parsed object. Counted for
-  // the process, as the heap is: many small reservations leave as much behind as a large one.
+  // Counted for the process, as the heap is: many small reservations leave as much behind as a
+  // large one.
   static std::atomic<std::size_t> untrimmed_bytes = 0;
   if (share_.bytes() == 0) return;
   untrimmed_bytes += share_.bytes();
   if (untrimmed_bytes < kTrimAfterBytes) return;
   untrimmed_bytes = 0;
-  malloc_trim(0);
+  release_free_memory();
 }
 
 void MemoryReservation::grow_to(std::size_t bytes) {

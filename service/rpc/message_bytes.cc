@@ -1,7 +1,5 @@
 #include "service/rpc/message_bytes.h"
 
-#include <malloc.h>
-
 #include <algorithm>
 #include <chrono>
 #include <variant>
@@ -10,6 +8,7 @@
 #include "service/http/message/gzip.h"
 #include "service/rpc/call.h"
 #include "service/rpc/error.h"
+#include "service/rpc/free_memory.h"
 #include "service/rpc/router.h"
 
 namespace writ {
@@ -92,10 +91,7 @@ void MessageBytes::take_memory(std::size_t size, const RequestContext& context,
 MessageBytes::~MessageBytes() {
   if (!trim_) return;
   std::string().swap(inflated_);
-  // A parsed message is many small blocks, which malloc keeps after they are freed. After 30
-  // requests with 4 MiB of map entries each, 1,700 MiB stayed resident without this, and 23 MiB
-  // with it.
-  malloc_trim(0);
+  release_free_memory();
 }
 
 void MessageBytes::decode(Codec codec, RequestContext& context,

@@ -49,8 +49,9 @@ std::shared_ptr<ReadyChain> ReadyChains::find(const std::shared_ptr<const Resolv
     if (const auto* kept = kept_.find(chain)) return *kept;
   }
   auto made = std::make_shared<ReadyChain>(levels_of(chain->scopes), chain->resolution);
+  // The key keeps the chain alive. A copy of its resolution and the origins take as much again.
   const std::scoped_lock lock(mutex_);
-  kept_.keep(chain, made, chain->bytes);
+  kept_.keep(chain, made, 2 * chain->bytes);
   return made;
 }
 

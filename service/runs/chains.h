@@ -48,7 +48,7 @@ struct ReadyChain {
 class ReadyChains {
  public:
   /// Keeps about `capacity` bytes.
-  explicit ReadyChains(std::size_t capacity = std::size_t{32} << 20) : kept_(capacity) {}
+  explicit ReadyChains(std::size_t capacity) : kept_(capacity) {}
 
   std::shared_ptr<ReadyChain> find(const std::shared_ptr<const ResolvedChain>& chain);
   void forget();

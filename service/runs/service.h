@@ -23,7 +23,8 @@ struct ApplySources {
 /// thread.
 class ApplyService {
  public:
-  explicit ApplyService(const ApplySources& sources) : sources_(sources) {}
+  ApplyService(const ApplySources& sources, std::size_t cache_bytes)
+      : sources_(sources), ready_(cache_bytes) {}
 
   /// Throws ConnectError: invalid_argument with BadRequest details for errors in the request, what
   /// `resolve_point` throws for `at`, and what the readers throw. Moves the content of the request

@@ -48,7 +48,7 @@ void add_limit_options(CLI::App& command, ServeOptions& options) {
       ->capture_default_str();
   command
       .add_option("--state-memory-bytes", options.state_memory_bytes,
-                  "Memory for the newest version of each record in use")
+                  "Memory for caching the records and objects in use")
       ->envname("WRIT_STATE_MEMORY_BYTES")
       ->type_name("BYTES")
       ->check(must_be_number(0))

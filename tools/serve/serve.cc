@@ -92,8 +92,8 @@ ServerHost server_host(const ServeOptions& options, const ServiceDatabase& datab
 }  // namespace
 
 int serve(const ServeOptions& options) {
-  // Otherwise the limit would grow with the first large body that is freed, and later ones would
-  // stay allocated.
+  // For programs that keep glibc's allocator. Otherwise the limit would grow with the first large
+  // body that is freed, and later ones would stay allocated.
   mallopt(M_MMAP_THRESHOLD, kLargeBlock);
   // A malformed message is the client's error and is in its answer; libprotobuf would also print
   // it.
