@@ -22,3 +22,9 @@ writ_test(private_postgres_test SOURCES postgres/server_test.cc LIBRARIES writ_p
 writ_add_test(private_postgres_test_as_ordinary_user
   COMMAND ${PROJECT_SOURCE_DIR}/tests/support/as_ordinary_user
           $<TARGET_FILE:private_postgres_test> --log_level=test_suite --catch_system_errors=no LABELS full)
+
+if(TARGET http_load AND NOT WRIT_SANITIZE)
+  writ_add_test(bench_test
+    COMMAND ${Python3_EXECUTABLE} ${CMAKE_CURRENT_SOURCE_DIR}/bench_test.py
+            $<TARGET_FILE:writ> $<TARGET_FILE:http_load> $<TARGET_FILE:sequencer_bench> LABELS full)
+endif()
