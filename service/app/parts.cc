@@ -27,8 +27,8 @@ struct CacheBudget {
 
   const std::size_t part;
   const std::size_t derived;  ///< Parsing and resolving stay cached where events are not.
-  const std::size_t events = 9 * part;
-  const ReaderCaches reader{.parsed = derived, .chains = derived, .encoded = 3 * part};
+  const std::size_t events = 8 * part;
+  const ReaderCaches reader{.parsed = derived, .chains = derived, .encoded = 4 * part};
   const std::size_t runs = derived;
   const std::size_t origins = derived;
 };
