@@ -241,8 +241,8 @@ BOOST_AUTO_TEST_CASE(no_more_is_kept_than_may_be_and_all_can_still_be_read) {
   const auto kept = rows.parse(one.key, one.version, one.data);
   BOOST_CHECK(rows.parse(one.key, one.version, one.data) == kept);
   for (int version = 1; version < 5; ++version) rows.parse("v1::d:", version, queue_json("other"));
-  rows.parse("v1::e:", 1, queue_json("third"));
-  rows.parse("v1::f:", 1, queue_json("fourth"));
+  for (const char* key : {"v1::e:", "v1::f:", "v1::g:", "v1::h:"})
+    rows.parse(key, 1, queue_json("another"));
   BOOST_CHECK_EQUAL(kept.use_count(), 1);
   BOOST_CHECK_EQUAL(
       rows.parse(one.key, one.version, one.data)->settings.run().default_queue().string_value(),
