@@ -1,5 +1,8 @@
 #include <boost/test/unit_test.hpp>
 
+#include <chrono>
+#include <thread>
+
 #include "tests/acceptance/support/api_client.h"
 #include "tests/acceptance/support/in_parallel.h"
 #include "tests/acceptance/support/writ_process.h"
@@ -64,6 +67,16 @@ BOOST_FIXTURE_TEST_CASE(state_memory_bytes_covers_all_caches_of_scopes, SmallCac
   BOOST_TEST_MESSAGE(grown << " KiB");
   BOOST_TEST(grown > kCacheKib / 2, "the caches were not filled");
   if (kUnsanitized) BOOST_TEST(grown < kCacheKib + kCacheKib / 2);
+}
+
+BOOST_FIXTURE_TEST_CASE(memory_for_large_responses_is_released, SmallCache) {
+  use("large", kClients, 1000, 950);
+  const long peak = writ.memory_kib("VmHWM");
+  const auto released = [&] { return writ.memory_kib("VmRSS") < peak - kClients * 3L * 1024; };
+  for (int i = 0; i < 150 && !released(); ++i)
+    std::this_thread::sleep_for(std::chrono::milliseconds(100));
+  BOOST_TEST_MESSAGE(peak << " KiB, then " << writ.memory_kib("VmRSS"));
+  if (kUnsanitized) BOOST_TEST(released());
 }
 
 }  // namespace writ::test

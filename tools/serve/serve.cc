@@ -8,6 +8,7 @@
 #include "events/log/integrity/continuity.h"
 #include "service/app/kinds.h"
 #include "service/app/server.h"
+#include "service/rpc/free_memory.h"
 #include "tools/client/api.h"
 #include "tools/operate/checkpoint_file.h"
 #include "tools/operate/database.h"
@@ -99,6 +100,7 @@ int serve(const ServeOptions& options) {
   // it.
   google::protobuf::SetLogHandler(nullptr);
   StopSignals signals;
+  const std::jthread releaser = keep_releasing_free_memory();  // inherits the signal mask
   OperatorLog log;
   try {
     Front front(options, log);
