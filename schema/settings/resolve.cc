@@ -76,16 +76,17 @@ struct SlotVerdict {
   const LockBound* capped_by = nullptr;
 };
 
-/// Applies the locks above `level`. Those that no exception lifts have the last word.
+/// Applies the locks above `level`. The first pass caps at what exceptions allow. Without an order,
+/// two exceptions can contradict each other, so the second caps at any lock that is still broken.
 SlotVerdict apply_bounds(const SettingSlot& slot, const SlotTrace& trace, std::size_t level) {
   SlotVerdict verdict{trace.requested};
-  for (const bool lifted : {true, false}) {
+  for (const bool is_first : {true, false}) {
     for (const LockBound& bound : trace.bounds) {
-      if (bound.level >= level || bound.lifted_to.has_value() != lifted) continue;
+      if (bound.level >= level || (is_first && !bound.lifted_to)) continue;
       const SuppliedValue allowed = bound.lifted_to.value_or(bound.limit);
       if (!slot.is_within(verdict.effective.value, bound.limit.value) &&
           !slot.is_within(verdict.effective.value, allowed.value))
-        verdict = {allowed, &bound};
+        verdict = {is_first ? allowed : bound.limit, &bound};
     }
   }
   return verdict;

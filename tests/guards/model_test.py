@@ -203,5 +203,28 @@ class RandomHistory(Deployment):
             self.check(model, scope, self.settings_at(scope, {"position": position}), self.time_of(position))
 
 
+class ConflictingExceptions(Deployment):
+    def change(self, scope, **fields):
+        self.call(GUARD + "ApplyChanges", {"changes": [{"key": key(scope), **fields}]})
+
+    def grant(self, scope, queue):
+        self.change(scope, grant={"values": encode({QUEUE: queue}), "duration": "3600s"})
+
+    def test_neither_outranks_a_lock_that_it_does_not_lift(self):
+        for scope in ("", "d", "e"):
+            self.call(SETTINGS + "CreateSettings", {"key": key(scope), "settings": encode({QUEUE: "locked"})})
+        # The project's exception is older than the instance's lock, which the domain's exception lifts.
+        self.change("d", lock=[QUEUE])
+        self.grant("d/p", "project")
+        self.change("", lock=[QUEUE])
+        # The project's exception is older than the domain's lock, which nothing lifts.
+        self.grant("e/p", "project")
+        self.change("e", lock=[QUEUE])
+        for domain in ("d", "e"):
+            self.grant(domain, "domain")
+            self.assertEqual(decode(self.effective(domain), QUEUE), "domain")
+            self.assertEqual(decode(self.effective(domain + "/p"), QUEUE), "locked")
+
+
 if __name__ == "__main__":
     main()
