@@ -53,6 +53,10 @@ def decode(settings, path):
     return settings.get(field, "0" if path == LIMIT else False) if settings.get("state") == VALUE else None
 
 
+def change_set(scope, fields):
+    return {"changes": [{"key": key(scope), **fields}]}
+
+
 class Model:
     def __init__(self):
         self.versions = {scope: [{}] for scope in CHAINS}
@@ -96,7 +100,7 @@ class Model:
 
 class RandomHistory(Deployment):
     def change(self, scope, **fields):
-        return self.send(GUARD + "ApplyChanges", {"changes": [{"key": key(scope), **fields}]})
+        return self.send(GUARD + "ApplyChanges", change_set(scope, fields))
 
     def write_record(self, scope, path):
         versions = self.model.versions[scope]
@@ -205,7 +209,7 @@ class RandomHistory(Deployment):
 
 class ConflictingExceptions(Deployment):
     def change(self, scope, **fields):
-        self.call(GUARD + "ApplyChanges", {"changes": [{"key": key(scope), **fields}]})
+        self.call(GUARD + "ApplyChanges", change_set(scope, fields))
 
     def grant(self, scope, queue):
         self.change(scope, grant={"values": encode({QUEUE: queue}), "duration": "3600s"})
